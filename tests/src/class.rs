@@ -4,7 +4,7 @@ use std::fs;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 
-use crate::cluster::Cluster;
+use crate::cluster::{Cluster, make_file};
 use crate::program::Person;
 
 /// A running cluster with the published course `cs101` and three signed-in users.
@@ -43,6 +43,18 @@ impl Class {
         Self::with_cluster(Cluster::bootstrap(nodes))
     }
 
+    /// Sets up the class with the assignment `cs101/hw1`. `options` are extra arguments for `assignment create`.
+    pub fn with_hw1(nodes: u32, options: &[&str]) -> Self {
+        let class = Self::with_nodes(nodes);
+        class.assignment("hw1", options);
+        class
+    }
+
+    /// Sets up the class on nodes whose `server.toml` has these extra lines.
+    pub fn with_config(nodes: u32, lines: &str) -> Self {
+        Self::with_cluster(Cluster::bootstrap(nodes).with_config(lines))
+    }
+
     /// Starts a bootstrapped cluster and sets up the class on it.
     pub fn with_cluster(mut cluster: Cluster) -> Self {
         cluster.start_all();
@@ -58,21 +70,9 @@ impl Class {
     /// Creates the assignment `cs101/SLUG`, which accepts text, files and directories. `options` are extra arguments
     /// for `assignment create`.
     pub fn assignment(&self, slug: &str, options: &[&str]) {
-        let name = format!("cs101/{slug}");
-        let base = [
-            "assignment",
-            "create",
-            &name,
-            "--title",
-            slug,
-            "--type",
-            "text",
-            "--type",
-            "files",
-            "--type",
-            "directory",
-        ];
-        self.instructor.run(&[&base[..], options].concat()).ok();
+        let create = ["assignment", "create", &format!("cs101/{slug}"), "--title", slug];
+        let types = ["--type", "text", "--type", "files", "--type", "directory"];
+        self.instructor.run(&[&create[..], &types, options].concat()).ok();
     }
 
     /// Creates another student, enrols them in `cs101` and signs them in.
@@ -90,6 +90,14 @@ impl Class {
         }
         fs::write(&path, content).expect("the folder is writable");
         path.to_str().expect("UTF-8").to_owned()
+    }
+
+    /// Has the student submit a new file of incompressible bytes to `cs101/hw1`. Returns the file's path.
+    pub fn submit_random_file(&self, name: &str, bytes: usize, seed: u64) -> PathBuf {
+        let path = self.cluster.path(name);
+        make_file(&path, bytes, seed);
+        self.student.run(&["submit", "cs101/hw1", path.to_str().expect("UTF-8")]).ok();
+        path
     }
 
     /// Returns how many attempts a student has submitted.

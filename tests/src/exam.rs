@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use serde::Serialize;
 use serde_json::Value;
 
-use crate::wait::{self, TIMEOUT};
+use crate::wait;
 use crate::{Class, Person};
 
 /// The exam's access code.
@@ -129,9 +129,7 @@ fn submit_all(students: &[Person], round: usize, fault: impl FnOnce()) -> Vec<Op
 
     thread::scope(|scope| {
         let submitting = scope.spawn(|| for_all(students, submit));
-        wait::until("a third of the class", TIMEOUT, || {
-            (3 * begun.load(Ordering::Relaxed) >= students.len()).then_some(())
-        });
+        wait::until_true("a third of the class", || 3 * begun.load(Ordering::Relaxed) >= students.len());
         fault();
         submitting.join().expect("every submission is acknowledged or queued")
     })

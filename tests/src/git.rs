@@ -75,8 +75,13 @@ impl Repository {
     /// Writes a file and commits all changes. The file's name is the commit message.
     pub fn commit(&self, name: &str, content: impl AsRef<[u8]>) {
         self.write(name, content);
+        self.commit_all(name);
+    }
+
+    /// Commits all changes.
+    pub fn commit_all(&self, message: &str) {
         self.ok(&["add", "--all"]);
-        self.ok(&["commit", "--quiet", "--message", name]);
+        self.ok(&["commit", "--quiet", "--message", message]);
     }
 
     /// Returns the commit id of a revision, such as `HEAD`.

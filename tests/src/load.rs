@@ -70,9 +70,7 @@ impl Load {
     pub fn await_more(&self) {
         const MORE: usize = 20;
         let before = self.acknowledged.load(Ordering::Relaxed);
-        wait::until("further acknowledged writes", TIMEOUT, || {
-            (self.acknowledged.load(Ordering::Relaxed) >= before + MORE).then_some(())
-        });
+        wait::until_true("further acknowledged writes", || self.acknowledged.load(Ordering::Relaxed) >= before + MORE);
     }
 
     /// Stops the writers and returns the number of acknowledged submissions.

@@ -5,16 +5,16 @@
 //! processes.
 
 use std::fs;
-use std::io::{BufRead as _, BufReader, Write as _};
+use std::io::{BufRead as _, BufReader};
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
 use tempfile::TempDir;
 
-use crate::program::{RunResult, bin_dir};
+use crate::program::{RunResult, bin_dir, run_to_completion};
 use crate::terminal::Launch;
-use crate::wait::{self, TIMEOUT};
+use crate::wait;
 
 /// The unprivileged user who administers the machine over ssh.
 pub const OPERATOR: &str = "olga";
@@ -102,7 +102,7 @@ impl Machine {
     /// Starts sshd, and waits until it listens.
     pub fn start_sshd(&self) {
         self.run("rm -f /run/sshd.pid; /usr/sbin/sshd -E /var/log/sshd").ok();
-        wait::until("sshd to listen", TIMEOUT, || (self.run("test -s /run/sshd.pid").code == 0).then_some(()));
+        wait::until_true("sshd to listen", || self.run("test -s /run/sshd.pid").code == 0);
     }
 
     /// Kills sshd and its connections with SIGKILL.
@@ -180,13 +180,4 @@ fn make_key(path: &Path) {
     let mut keygen = Command::new("ssh-keygen");
     keygen.args(["-q", "-t", "ed25519", "-N", "", "-C"]).arg(path.file_name().unwrap_or_default()).arg("-f").arg(path);
     run_to_completion(keygen, b"").ok();
-}
-
-/// Runs a command to completion, with `input` on stdin.
-pub fn run_to_completion(mut command: Command, input: &[u8]) -> RunResult {
-    command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
-    let mut child = command.spawn().expect("the program starts");
-    // Ignore write errors: a program that rejects its arguments exits without reading stdin.
-    let _ = child.stdin.take().expect("piped").write_all(input);
-    RunResult::new(format!("{command:?}"), child.wait_with_output().expect("the program ends"))
 }

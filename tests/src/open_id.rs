@@ -75,11 +75,7 @@ impl OpenId {
         let mut command = node();
         command.args(["browse", username, url]).args(user_code);
         command.envs(self.tls.iter().map(|tls| ("NODE_EXTRA_CA_CERTS", &tls.ca)));
-        RunResult::new(format!("a browser at {url}"), command.output().expect("node starts"))
-            .ok()
-            .stdout
-            .trim()
-            .to_owned()
+        RunResult::of(&mut command).ok().stdout.trim().to_owned()
     }
 }
 

@@ -77,17 +77,13 @@ macro_rules! pty_suite {
 pub fn q_leaves(subject: &Subject) {
     let mut terminal = subject.start();
     assert!(terminal.is_full_screen());
-    terminal.keys("q");
-    assert_eq!(terminal.exit(), Exit::code(0));
-    terminal.assert_restored();
+    terminal.quit_with("q");
 }
 
 /// Checks that Ctrl-C quits and restores the terminal.
 pub fn ctrl_c_leaves(subject: &Subject) {
     let mut terminal = subject.start();
-    terminal.keys("ctrl-c");
-    assert_eq!(terminal.exit(), Exit::code(0));
-    terminal.assert_restored();
+    terminal.quit_with("ctrl-c");
 }
 
 /// Checks that SIGTERM and SIGHUP make the program restore the terminal and exit. A system sends these signals at
@@ -137,9 +133,7 @@ pub fn resized(subject: &Subject) {
     terminal.wait_gone("too small");
     terminal.resize(120, 40);
     terminal.wait_for(subject.ready);
-    terminal.keys("q");
-    assert_eq!(terminal.exit(), Exit::code(0));
-    terminal.assert_restored();
+    terminal.quit_with("q");
 }
 
 /// Checks that the program uses colour by default, and no colour if `NO_COLOR` is set.
@@ -232,9 +226,7 @@ pub fn palette(subject: &Subject) {
     terminal.keys(":");
     terminal.type_text("quit");
     terminal.wait_for("Quit once");
-    terminal.keys("enter");
-    assert_eq!(terminal.exit(), Exit::code(0));
-    terminal.assert_restored();
+    terminal.quit_with("enter");
 }
 
 /// Checks that Ctrl-L redraws the screen after another process has written to the terminal.

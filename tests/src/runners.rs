@@ -3,12 +3,11 @@
 use std::fs::{File, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 
-use rustix::process::{Pid, Signal, kill_process};
 use tempfile::TempDir;
 
-use crate::program::bin;
+use crate::program::{ChildGuard, bin};
 use crate::{Class, RunResult};
 
 /// The account and config file that a test's runners share.
@@ -19,7 +18,7 @@ pub struct Runners {
 }
 
 /// A runner process, killed on drop.
-pub struct Runner(Child);
+pub struct Runner(ChildGuard);
 
 impl Runners {
     /// Creates the `runner` account and signs it in with `lectern-runner connect`.
@@ -27,14 +26,13 @@ impl Runners {
         let dir = tempfile::Builder::new().permissions(Permissions::from_mode(0o755)).tempdir().expect("a folder");
         let runners = Self { dir };
         class.admin.run(&["account", "create", "runner", "--name", "Runner", "--runner"]).ok();
-        let code = class.admin.run(&["account", "code", "runner"]).json();
-        let code = class.file("runner-code", code["codes"][0]["code"].as_str().expect("a code"));
+        let code = class.file("runner-code", class.admin.issue_code("runner"));
         let mut connect = Command::new(bin("lectern-runner"));
         connect
             .args(["connect", &class.cluster.endpoint(1), "runner", "--config"])
             .arg(runners.path("config/runner.toml"));
         connect.stdin(File::open(code).expect("the code file exists"));
-        RunResult::new("lectern-runner connect".into(), connect.output().expect("it starts")).ok();
+        RunResult::of(&mut connect).ok();
         runners
     }
 
@@ -54,27 +52,19 @@ impl Runners {
         let mut command = Command::new(program);
         command.arg("--state").arg(self.path(name)).args(["serve", "--jobs", "1", "--config"]);
         command.arg(self.path("config/runner.toml")).stdin(Stdio::null()).stderr(log);
-        Runner(command.spawn().expect("lectern-runner starts"))
+        Runner(ChildGuard::spawn(&mut command))
     }
 }
 
 impl Runner {
     /// Returns the process's id.
     pub fn pid(&self) -> u32 {
-        self.0.id()
+        self.0.0.id()
     }
 
     /// Sends SIGTERM and asserts that the runner exits successfully.
     pub fn terminate(mut self) {
-        kill_process(Pid::from_child(&self.0), Signal::TERM).expect("it runs");
-        assert!(self.0.wait().expect("it ends").success());
-    }
-}
-
-impl Drop for Runner {
-    fn drop(&mut self) {
-        // The runner may have exited already.
-        let _ = self.0.kill();
-        let _ = self.0.wait();
+        self.0.send_sigterm();
+        self.0.assert_success();
     }
 }

@@ -2,17 +2,16 @@
 
 use std::fs::{self, File};
 use std::path::PathBuf;
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::time::Duration;
 
-use lectern_test_kit::fake_ollama::{FakeOllama, Reply};
-use rustix::process::{Pid, Signal, kill_process};
+use lectern_test_kit::fake_ollama::{FakeOllama, Reply, answer};
 use serde_json::Value;
 use tokio::runtime::Runtime;
 
 use crate::class::Class;
 use crate::cluster::{self, TIMEOUT};
-use crate::program::{Person, RunResult, bin};
+use crate::program::{ChildGuard, Person, RunResult, bin};
 use crate::wait;
 
 /// The text that the tutor tests upload as the course material `notes`. All of it is on page 1.
@@ -35,6 +34,11 @@ impl TutoredClass {
     /// Starts a class on `nodes` nodes, with a tutor whose fake model answers with `reply`.
     pub fn new(nodes: u32, reply: Reply) -> Self {
         Self::with_class(Class::with_nodes(nodes), reply, |_| TutorConfig::default())
+    }
+
+    /// Starts a class on one node, with a tutor whose model can't be reached.
+    pub fn without_model() -> Self {
+        Self { fake: None, ..Self::new(1, answer("")) }
     }
 
     /// Adds a tutor with a fake model to an existing class. `config` supplies extra settings for `tutor.toml`.
@@ -68,7 +72,7 @@ impl TutoredClass {
 
 /// A running `lectern-tutor` process, killed on drop.
 pub struct Tutor {
-    process: Child,
+    process: ChildGuard,
     log: PathBuf,
 }
 
@@ -78,14 +82,10 @@ impl Tutor {
     pub fn start(class: &Class, name: &str, url: &str, model: &str, config: &TutorConfig) -> Self {
         let config = configure(class, name, url, model, config);
         let log = class.cluster.path(&format!("{name}.log"));
-        let process = Command::new(bin("lectern-tutor"))
-            .args(["run", "--config"])
-            .arg(config)
-            .stdin(Stdio::null())
-            .stderr(File::create(&log).expect("writable"))
-            .spawn()
-            .expect("lectern-tutor starts");
-        let tutor = Self { process, log };
+        let mut command = Command::new(bin("lectern-tutor"));
+        command.args(["run", "--config"]).arg(config);
+        command.stdin(Stdio::null()).stderr(File::create(&log).expect("writable"));
+        let tutor = Self { process: ChildGuard::spawn(&mut command), log };
         wait::until("the tutor to register", TIMEOUT, || {
             tutor.find_in_log("the cluster tells programs to find the tutor at ")
         });
@@ -101,12 +101,12 @@ impl Tutor {
     /// Sends SIGTERM and asserts that the tutor exits successfully.
     pub fn terminate(&mut self) {
         self.begin_shutdown();
-        assert!(self.process.wait().expect("it ends").success());
+        self.process.assert_success();
     }
 
     /// Sends SIGTERM without waiting for the tutor to exit.
     pub fn begin_shutdown(&self) {
-        kill_process(Pid::from_child(&self.process), Signal::TERM).expect("it runs");
+        self.process.send_sigterm();
     }
 
     /// Returns true if the tutor's metrics contain exactly this line.
@@ -136,14 +136,6 @@ impl Tutor {
         // Skip a partly written last line. A later call will see the complete line.
         let line = log.split_inclusive('\n').find(|line| line.ends_with('\n') && line.contains(marker))?;
         Some(line.split_once(marker)?.1.trim_end().to_owned())
-    }
-}
-
-impl Drop for Tutor {
-    fn drop(&mut self) {
-        // The tutor may have exited already.
-        let _ = self.process.kill();
-        let _ = self.process.wait();
     }
 }
 
@@ -181,13 +173,12 @@ pub fn events(result: &RunResult) -> Vec<Value> {
 /// Creates a tutor's account and writes its `tutor.toml`. Returns the file's path.
 fn configure(class: &Class, name: &str, ollama: &str, model: &str, config: &TutorConfig) -> PathBuf {
     // Retry, because creating the account fails until every node has told the leader that the node supports tutors.
-    wait::until("the tutor account to be created", TIMEOUT, || {
-        (class.admin.run(&["account", "create", name, "--name", "Tutor", "--tutor"]).code == 0).then_some(())
+    wait::until_true("the tutor account to be created", || {
+        class.admin.run(&["account", "create", name, "--name", "Tutor", "--tutor"]).code == 0
     });
-    let issued = class.admin.run(&["account", "code", name]).json();
-    let account = class.cluster.activate(name, issued["codes"][0]["code"].as_str().expect("a code"));
+    let account = class.cluster.activate(name, &class.admin.issue_code(name));
     class.file(&format!("{name}/token"), account.token("tutor"));
-    let nodes = (1..=node_count(class)).map(|node| format!("\"{}\"", class.cluster.address(node)));
+    let nodes = class.cluster.remaining_nodes().map(|node| format!("\"{}\"", class.cluster.address(node)));
     let TutorConfig { listen, lines, ollama: keys, tables } = config;
     let listen = listen.as_deref().unwrap_or("127.0.0.1:0");
     let text = format!(
@@ -197,8 +188,4 @@ fn configure(class: &Class, name: &str, ollama: &str, model: &str, config: &Tuto
         nodes.collect::<Vec<_>>().join(", ")
     );
     class.file(&format!("{name}/tutor.toml"), text).into()
-}
-
-fn node_count(class: &Class) -> u32 {
-    u32::try_from(class.cluster.endpoints().split(',').count()).expect("the node count fits in u32")
 }

@@ -151,7 +151,6 @@ fn format(status: &Value) -> u64 {
 fn attempt_downgrade(cluster: &mut Cluster, old: PathBuf) -> String {
     cluster.programs = vec![(1, old)];
     cluster.start_node(1);
-    wait::until("the old release to stop", TIMEOUT, || (!cluster.is_running(1)).then_some(()));
     assert!(!cluster.await_exit(1).success(), "the old release must refuse the converted data");
     cluster.log(1).lines().last().unwrap_or_default().to_owned()
 }
@@ -218,7 +217,7 @@ impl Writers {
         const MORE: usize = 50;
         let acknowledged = || self.tally.lock().unwrap_or_else(PoisonError::into_inner).times.len();
         let before = acknowledged();
-        wait::until("work to be acknowledged", TIMEOUT, || (acknowledged() >= before + MORE).then_some(()));
+        wait::until_true("work to be acknowledged", || acknowledged() >= before + MORE);
     }
 
     fn finish(self, runtime: &Runtime) -> Tally {

@@ -17,6 +17,11 @@ pub fn until<T>(description: &str, timeout: Duration, mut check: impl FnMut() ->
     until_ok(description, timeout, || check().ok_or("it is not there"))
 }
 
+/// Calls `check` until it returns true. Panics after [`TIMEOUT`], with `description` in the message.
+pub fn until_true(description: &str, mut check: impl FnMut() -> bool) {
+    until(description, TIMEOUT, || check().then_some(()));
+}
+
 /// Calls `check` until it returns `Ok`. Panics after `timeout`, with `description` and the last error in the message.
 pub fn until_ok<T, E: Display>(description: &str, timeout: Duration, mut check: impl FnMut() -> Result<T, E>) -> T {
     let started = Instant::now();

@@ -10,8 +10,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, SystemTime};
 
-use lectern_tests::cluster::{PASSWORD, TIMEOUT, make_file};
-use lectern_tests::program::{bin, server};
+use lectern_tests::cluster::{PASSWORD, TIMEOUT};
+use lectern_tests::program::{ChildGuard, bin, server};
 use lectern_tests::{Class, Person, RunResult, wait};
 use serde_json::Value;
 
@@ -31,15 +31,8 @@ struct Repository {
 impl Repository {
     fn init(class: &Class) -> Self {
         let repository = Self { dir: class.cluster.path("backups"), passphrase: class.cluster.path("passphrase") };
-        let args = [
-            "backup",
-            "init",
-            "--to",
-            path_str(&repository.dir),
-            "--passphrase-file",
-            path_str(&repository.passphrase),
-        ];
-        let result = server(&args).ok();
+        let (dir, passphrase) = (path_str(&repository.dir), path_str(&repository.passphrase));
+        let result = server(&["backup", "init", "--to", dir, "--passphrase-file", passphrase]).ok();
         assert!(result.stdout.contains("Keep a copy"), "{}", result.stdout);
         repository
     }
@@ -77,12 +70,7 @@ impl Repository {
     /// Makes a backup while there is no majority. The backup is written, but the command must not report success.
     fn back_up_unconfirmed(&self, data: &Path) -> Value {
         let result = self.back_up(data);
-        assert!(
-            result.code == 3 && result.stderr.contains("may lack acknowledged changes"),
-            "{}: {}",
-            result.code,
-            result.stderr
-        );
+        result.assert_failed(3, "may lack acknowledged changes");
         serde_json::from_str(&result.stdout).expect("JSON")
     }
 
@@ -100,12 +88,8 @@ impl Repository {
     /// Copies the repository and flips one bit in the copy's largest object.
     fn damaged_copy(&self, to: PathBuf) -> Self {
         copy_dir(&self.dir, &to);
-        let (mut largest, mut bytes) = (PathBuf::new(), 0);
-        for (path, (length, _)) in list_files(&to.join("objects")) {
-            if length > bytes {
-                (largest, bytes) = (path, length);
-            }
-        }
+        let objects = list_files(&to.join("objects"));
+        let (largest, _) = objects.into_iter().max_by_key(|(_, (length, _))| *length).expect("an object");
         let mut content = fs::read(&largest).expect("the copied file exists");
         let middle = content.len() / 2;
         content[middle] ^= 1;
@@ -160,7 +144,7 @@ impl Writer {
             }
         });
         let writer = Self { stop, acknowledged, thread: Some(thread) };
-        wait::until("the first draft", TIMEOUT, || (writer.acknowledged() > 0).then_some(()));
+        wait::until_true("the first draft", || writer.acknowledged() > 0);
         writer
     }
 
@@ -176,30 +160,20 @@ impl Writer {
     }
 }
 
-/// A node of the restored cluster.
-struct RestoredNode(Child);
-
-impl RestoredNode {
-    fn start(class: &Class, data: &Path) -> Self {
-        let log = fs::File::create(class.cluster.path("restored.log")).expect("the folder is writable");
-        let mut command = Command::new(bin("lectern-server"));
-        command.args(["run", "--data", path_str(data)]);
-        command.args(["--client-listen", &class.cluster.address(4), "--peer-listen", &class.cluster.peer_address(4)]);
-        let mut node = Self(command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(log).spawn().expect("it starts"));
-        wait::until("the restored node to run", TIMEOUT, || {
-            let ended = node.0.try_wait().expect("the process can be polled");
-            let log = fs::read_to_string(class.cluster.path("restored.log")).unwrap_or_default();
-            assert!(ended.is_none(), "the restored node ended: {log}");
-            log.contains("node is running").then_some(())
-        });
-        node
-    }
-}
-
-impl Drop for RestoredNode {
-    fn drop(&mut self) {
-        let _ended = self.0.kill().and_then(|()| self.0.wait());
-    }
+/// Starts the only node of the restored cluster.
+fn start_restored_node(class: &Class, data: &Path) -> ChildGuard {
+    let log = fs::File::create(class.cluster.path("restored.log")).expect("the folder is writable");
+    let mut command = Command::new(bin("lectern-server"));
+    command.args(["run", "--data", path_str(data)]);
+    command.args(["--client-listen", &class.cluster.address(4), "--peer-listen", &class.cluster.peer_address(4)]);
+    let mut node = ChildGuard::spawn(command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(log));
+    wait::until_true("the restored node to run", || {
+        let ended = node.0.try_wait().expect("the process can be polled");
+        let log = fs::read_to_string(class.cluster.path("restored.log")).unwrap_or_default();
+        assert!(ended.is_none(), "the restored node ended: {log}");
+        log.contains("node is running")
+    });
+    node
 }
 
 /// Makes a backup while a student keeps saving drafts. Returns the backup's report and the last draft revision that was
@@ -214,16 +188,13 @@ fn back_up_under_writes(class: &Class, repository: &Repository) -> (Value, u64) 
 
 #[test]
 fn restores_lost_cluster_from_latest_backup() {
-    let mut class = Class::with_nodes(3);
-    class.assignment("hw1", &[]);
-    let essay = class.cluster.path("essay.bin");
-    make_file(&essay, ESSAY_BYTES, 7);
-    class.student.run(&["submit", "cs101/hw1", path_str(&essay)]).ok();
+    let mut class = Class::with_hw1(3, &[]);
+    let essay = class.submit_random_file("essay.bin", ESSAY_BYTES, 7);
     let repository = Repository::init(&class);
 
     let (full, _) = back_up_under_writes(&class, &repository);
     assert!(full["added_bytes"].as_u64() > Some(ESSAY_BYTES as u64), "{full}");
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "the second attempt").ok();
+    class.student.submit_text("cs101/hw1", "the second attempt").ok();
     let (second, acknowledged) = back_up_under_writes(&class, &repository);
     assert!(second["index"].as_u64() > full["index"].as_u64(), "{second}");
     assert!(second["added_bytes"].as_u64() < Some(ESSAY_BYTES as u64 / 4), "the essay is deduplicated: {second}");
@@ -232,9 +203,9 @@ fn restores_lost_cluster_from_latest_backup() {
     let backups = verified["backups"].as_array().expect("backups");
     assert!(backups.len() == 2 && backups.iter().all(good), "{verified}");
     assert_encrypted(&repository, &essay);
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "after the last backup").ok();
+    class.student.submit_text("cs101/hw1", "after the last backup").ok();
     class.assignment("hw2", &[]);
-    class.student.run_with_input(&["submit", "cs101/hw2", "--text", "-"], "for an assignment after the backup").ok();
+    class.student.submit_text("cs101/hw2", "for an assignment after the backup").ok();
     let receipts = ["1", "3"].map(|attempt| {
         let path = class.cluster.path(&format!("{attempt}.receipt"));
         let shown = class.student.run(&["receipt", "show", "cs101/hw1", "--attempt", attempt]).json();
@@ -254,7 +225,7 @@ fn restores_lost_cluster_from_latest_backup() {
     let restored = repository.restore(&data, &["--member", &member]).json();
     assert_eq!(restored["backup"]["backup_id"], second["backup_id"], "the newest: {restored}");
     assert_ne!(restored["cluster_id"], second["cluster_id"], "{restored}");
-    let _node = RestoredNode::start(&class, &data);
+    let _node = start_restored_node(&class, &data);
     assert_data_restored(&class, &essay, acknowledged);
     assert_student_learns_of_loss(&class.student.via(&class.cluster.address(4)));
 
@@ -283,27 +254,24 @@ fn assert_encrypted(repository: &Repository, essay: &Path) {
 /// Checks that a restore is refused if the passphrase is wrong, the repository is damaged, or the target directory
 /// isn't empty.
 fn assert_bad_restores_refused(class: &Class, repository: &Repository) {
-    let refused = |result: RunResult, message: &str| {
-        assert!(result.code == 1 && result.stderr.contains(message), "{}: {}", result.code, result.stderr);
-    };
     let wrong = class.cluster.path("wrong-passphrase");
     fs::write(&wrong, "not the passphrase\n").expect("the folder is writable");
     let private = <fs::Permissions as std::os::unix::fs::PermissionsExt>::from_mode(0o600);
     fs::set_permissions(&wrong, private).expect("permissions can be set");
     let with_wrong_passphrase = Repository { dir: repository.dir.clone(), passphrase: wrong };
-    refused(with_wrong_passphrase.restore(&class.cluster.path("nowhere"), &[]), "does not open");
+    with_wrong_passphrase.restore(&class.cluster.path("nowhere"), &[]).assert_failed(1, "does not open");
     assert!(!class.cluster.path("nowhere").exists());
     let damaged = repository.damaged_copy(class.cluster.path("damaged"));
     let verified = damaged.run_subcommand(&["verify"]);
     assert!(verified.stdout.contains("is damaged"), "{}", verified.stdout);
-    refused(verified, "the backup is damaged");
+    verified.assert_failed(1, "the backup is damaged");
     let partial_dir = class.cluster.path("half");
-    refused(damaged.restore(&partial_dir, &[]), "is damaged");
+    damaged.restore(&partial_dir, &[]).assert_failed(1, "is damaged");
     assert_eq!(fs::read_dir(&partial_dir).expect("the path exists").count(), 0, "so it can be repeated");
-    refused(repository.restore(&damaged.dir, &[]), "is not empty");
+    repository.restore(&damaged.dir, &[]).assert_failed(1, "is not empty");
     let run =
         ["run", "--data", path_str(&partial_dir), "--client-listen", "127.0.0.1:0", "--peer-listen", "127.0.0.1:0"];
-    refused(server(&run), "found the node first");
+    server(&run).assert_failed(1, "found the node first");
 }
 
 /// Checks that the student is told once about `hw2`. The lost attempt at `hw1` no longer matters, because she has
@@ -345,7 +313,7 @@ fn assert_data_restored(class: &Class, essay: &Path, acknowledged: u64) {
     );
     let draft = student.run(&["draft", "show", "cs101/hw1"]).json();
     assert!(draft["revision"].as_u64() >= Some(acknowledged), "{draft}, but {acknowledged} was acknowledged");
-    student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "in the new cluster").ok();
+    student.submit_text("cs101/hw1", "in the new cluster").ok();
     instructor.run(&["grade", "set", "cs101/hw1", "ada", "9", "--attempt", "4"]).ok();
     let admin = class.admin.via(&endpoint);
     admin.run_with_input(&["sign-in", "admin", "--password-stdin"], PASSWORD).ok();
@@ -357,9 +325,8 @@ fn assert_data_restored(class: &Class, essay: &Path, acknowledged: u64) {
 #[test]
 #[ignore = "slow"]
 fn backs_up_isolated_and_stopped_nodes() {
-    let mut class = Class::with_nodes(3);
-    class.assignment("hw1", &[]);
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "work").ok();
+    let mut class = Class::with_hw1(3, &[]);
+    class.student.submit_text("cs101/hw1", "work").ok();
     let repository = Repository::init(&class);
     class.cluster.await_caught_up();
     class.cluster.kill(2);
@@ -381,9 +348,8 @@ fn backs_up_isolated_and_stopped_nodes() {
 #[test]
 #[ignore = "slow"]
 fn node_saves_its_data_when_its_files_are_deleted() {
-    let mut class = Class::with_nodes(1);
-    class.assignment("hw1", &[]);
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "work").ok();
+    let mut class = Class::with_hw1(1, &[]);
+    class.student.submit_text("cs101/hw1", "work").ok();
     let data = class.cluster.data_dir(1);
 
     for name in ["state", "log"] {
@@ -398,7 +364,7 @@ fn node_saves_its_data_when_its_files_are_deleted() {
     let member = format!("1={},{}", class.cluster.peer_address(4), class.cluster.address(4));
     repository.restore(&restored, &["--member", &member, "--accept-loss"]).ok();
 
-    let _node = RestoredNode::start(&class, &restored);
+    let _node = start_restored_node(&class, &restored);
     let student = class.student.via(&class.cluster.address(4));
     student.run_with_input(&["sign-in", "ada", "--password-stdin"], PASSWORD).ok();
     assert_eq!(class.attempts(&student, "cs101/hw1"), 1);
@@ -418,11 +384,8 @@ fn kill_after(args: &[&str], milliseconds: u64) {
 #[test]
 #[ignore = "long drill"]
 fn killed_backup_or_restore_can_be_retried() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &[]);
-    let essay = class.cluster.path("essay.bin");
-    make_file(&essay, ESSAY_BYTES, 5);
-    class.student.run(&["submit", "cs101/hw1", path_str(&essay)]).ok();
+    let class = Class::with_hw1(1, &[]);
+    class.submit_random_file("essay.bin", ESSAY_BYTES, 5);
     let repository = Repository::init(&class);
     let (from, passphrase) = (path_str(&repository.dir), path_str(&repository.passphrase));
     let node = class.cluster.data_dir(1);
@@ -454,11 +417,8 @@ fn killed_backup_or_restore_can_be_retried() {
 #[test]
 #[ignore = "slow"]
 fn no_plaintext_is_left_when_verification_is_terminated() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &[]);
-    let essay = class.cluster.path("essay.bin");
-    make_file(&essay, ESSAY_BYTES, 3);
-    class.student.run(&["submit", "cs101/hw1", path_str(&essay)]).ok();
+    let class = Class::with_hw1(1, &[]);
+    class.submit_random_file("essay.bin", ESSAY_BYTES, 3);
     let repository = Repository::init(&class);
     repository.back_up_confirmed(&class.cluster.data_dir(1));
     let scratch = class.cluster.path("scratch");
@@ -492,11 +452,10 @@ fn signal(child: &Child, name: &str) -> bool {
 #[test]
 #[ignore = "slow"]
 fn restoring_old_or_unconfirmed_backup_needs_consent() {
-    let mut class = Class::with_nodes(3);
-    class.assignment("hw1", &[]);
+    let mut class = Class::with_hw1(3, &[]);
     let repository = Repository::init(&class);
     let first = repository.back_up_confirmed(&class.cluster.data_dir(1));
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "after the backup").ok();
+    class.student.submit_text("cs101/hw1", "after the backup").ok();
     class.cluster.await_caught_up();
     class.cluster.kill(2);
     class.cluster.kill(3);
@@ -504,25 +463,17 @@ fn restoring_old_or_unconfirmed_backup_needs_consent() {
     assert_eq!(unconfirmed["confirmed"], false, "{unconfirmed}");
     let id = |backup: &Value| backup["backup_id"].as_str().expect("an id").to_owned();
     let data = class.cluster.path("restored");
-    let refused = repository.restore(&data, &[]);
-    assert!(refused.code == 1 && refused.stderr.contains("no majority confirmed"), "{}", refused.stderr);
+    repository.restore(&data, &[]).assert_failed(1, "no majority confirmed");
     let refused = repository.restore(&data, &["--backup", &id(&first)]);
-    assert!(refused.code == 1 && refused.stderr.contains("has more data: it ends at entry"), "{}", refused.stderr);
+    refused.assert_failed(1, "has more data: it ends at entry");
     assert!(refused.stderr.contains("--accept-loss") && !data.exists(), "{}", refused.stderr);
     let restored = repository.restore(&data, &["--backup", &id(&first), "--accept-loss"]).json();
     assert_eq!(restored["backup"]["backup_id"], first["backup_id"], "{restored}");
-    let listed = server(&[
-        "backup",
-        "list",
-        "--from",
-        path_str(&repository.dir),
-        "--passphrase-file",
-        path_str(&repository.passphrase),
-    ]);
+    let (from, passphrase) = (path_str(&repository.dir), path_str(&repository.passphrase));
+    let listed = server(&["backup", "list", "--from", from, "--passphrase-file", passphrase]);
     let column: Vec<&str> = listed.stdout.lines().filter_map(|line| line.split_whitespace().last()).collect();
     assert_eq!(column, ["confirmed", "yes", "no"], "{}", listed.stdout);
-    let unknown = repository.run_subcommand(&["verify", "--backup", "123"]);
-    assert!(unknown.code == 1 && unknown.stderr.contains("there is no backup \"123\""), "{}", unknown.stderr);
+    repository.run_subcommand(&["verify", "--backup", "123"]).assert_failed(1, "there is no backup \"123\"");
     class.cluster.start_all();
 }
 
@@ -546,11 +497,10 @@ fn checkpoint_is_deleted_when_backup_disconnects() {
     let (_second, busy) = request_checkpoint();
     assert!(busy["problem"].as_str().is_some_and(|problem| problem.contains("another backup")), "{busy}");
     let repository = Repository::init(&class);
-    let refused = repository.back_up(&class.cluster.data_dir(1));
-    assert!(refused.code == 1 && refused.stderr.contains("another backup"), "{}", refused.stderr);
+    repository.back_up(&class.cluster.data_dir(1)).assert_failed(1, "another backup");
     // Closing the connection simulates a killed backup process.
     drop(stream);
-    wait::until("the checkpoint to be deleted", TIMEOUT, || (!checkpoint.exists()).then_some(()));
+    wait::until_true("the checkpoint to be deleted", || !checkpoint.exists());
     repository.back_up_confirmed(&class.cluster.data_dir(1));
     let mut bad_client = UnixStream::connect(directory.join("socket")).expect("the node listens on the socket");
     bad_client.set_read_timeout(Some(TIMEOUT)).expect("a timeout");
@@ -588,15 +538,13 @@ fn secrets(class: &Class, token: &str) -> Vec<String> {
 #[test]
 #[ignore = "slow"]
 fn inspect_shows_data_but_no_secrets() {
-    let mut class = Class::with_nodes(1);
-    class.assignment("hw1", &[]);
+    let mut class = Class::with_hw1(1, &[]);
     let file = class.file("essay.txt", "To be shown as a length.".repeat(1000));
     class.student.run(&["submit", "cs101/hw1", &file]).ok();
     let token = class.student.token("script");
     let data = class.cluster.data_dir(1);
     let inspect = |extra_args: &[&str]| server(&[&["inspect", "--data", path_str(&data)], extra_args].concat());
-    let running = inspect(&[]);
-    assert!(running.code == 1 && running.stderr.contains("stop that first"), "{}", running.stderr);
+    inspect(&[]).assert_failed(1, "stop that first");
     assert_eq!(class.cluster.terminate(1), Some(0));
 
     let before = list_files(&data);
@@ -631,6 +579,5 @@ fn inspect_shows_data_but_no_secrets() {
         page["entries"].as_array().expect("entries").iter().filter_map(|it| it["index"].as_u64()).collect();
     assert_eq!((indexes, &page["more_entries"]), (vec![3, 4, 5, 6], &Value::Bool(true)));
     assert_eq!(page["tables"]["users"]["rows"].as_array().map(Vec::len), Some(3), "{page}");
-    let unknown = inspect(&["--table", "passwords"]);
-    assert!(unknown.code == 2 && unknown.stderr.contains("users_by_name"), "{}", unknown.stderr);
+    inspect(&["--table", "passwords"]).assert_failed(2, "users_by_name");
 }

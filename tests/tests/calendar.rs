@@ -36,8 +36,7 @@ fn converts_course_dates_to_local_time() {
 #[test]
 #[ignore = "slow"]
 fn extension_for_outage_is_applied_once_and_shown_in_calendars() {
-    let mut class = Class::with_nodes(3);
-    class.assignment("hw1", &["--due", "+3h", "--lock", "+4h"]);
+    let mut class = Class::with_hw1(3, &["--due", "+3h", "--lock", "+4h"]);
     class.assignment("hw2", &["--due", "+9d"]);
     class.assignment("unpublished", &["--due", "+5h", "--published", "false"]);
     let exam = "--type files --exam --time-limit 1h --opens +30h --closes +32h --published false";
@@ -47,8 +46,7 @@ fn extension_for_outage_is_applied_once_and_shown_in_calendars() {
     assert_eq!(class.student.run(&["calendar", "export", file]).json()["dates"], 2);
     let before = std::fs::read_to_string(&calendar).expect("written");
 
-    let killed = class.cluster.kill_leader();
-    class.cluster.await_leader();
+    let killed = class.cluster.fail_over();
     let outages = wait::until("the outage to be recorded", TIMEOUT, || {
         let outages = class.instructor.run(&["outage", "list"]).json();
         outages["outages"].as_array().filter(|outages| !outages.is_empty()).cloned()

@@ -38,16 +38,14 @@ impl Fixture {
     }
 
     fn on(nodes: u32) -> Self {
-        let class = Class::with_nodes(nodes);
-        class.assignment("hw1", &["--points", "30"]);
+        let class = Class::with_hw1(nodes, &["--points", "30"]);
         class.file("tests/run_autograder", AUTOGRADER);
         Self { runners: Runners::connect(&class), class }
     }
 
     /// Runs a command that starts its own local runner.
     fn run_locally(&self, mut command: Command) -> RunResult {
-        let output = command.env("LECTERN_RUNNER_STATE", self.runners.path("local")).output().expect("it starts");
-        RunResult::new(format!("{command:?}"), output)
+        RunResult::of(command.env("LECTERN_RUNNER_STATE", self.runners.path("local")))
     }
 
     /// Creates a submission folder that contains `answer`, and returns its path.
@@ -69,6 +67,10 @@ impl Fixture {
         self.class.file(&format!("{folder}/seconds"), seconds.to_string());
         let folder = self.class.cluster.path(&folder);
         student.run(&["submit", "cs101/hw1", folder.to_str().expect("UTF-8")]).ok();
+    }
+
+    fn git_clone(&self) -> Repository {
+        Repository::at(&self.class.student, self.class.cluster.path("hw1")).cloned(&["lectern::cs101/hw1"])
     }
 
     fn start_runner(&self, name: &str) -> Runner {
@@ -114,7 +116,7 @@ fn autogrades_submission_and_shows_results() {
     let corrected = AUTOGRADER.replace("-qx 42", "-qx 41");
     fs::write(fixture.class.cluster.path("tests/run_autograder"), corrected).expect("writable");
     fixture.set_checker(&[]);
-    wait::until("the higher grade", TIMEOUT, || (fixture.await_grade("ada") == "30").then_some(()));
+    wait::until_true("the higher grade", || fixture.await_grade("ada") == "30");
 
     // A fall waits for consent.
     fs::write(fixture.class.cluster.path("tests/run_autograder"), AUTOGRADER).expect("writable");
@@ -150,9 +152,7 @@ fn waiting_tests_are_reported_until_they_finish() {
     assert!(shown.contains("1 test run in all courses; oldest wait"), "{shown}");
     let report = class.cluster.run_as_operator(&["doctor"]).stdout;
     assert!(report.contains("The oldest test run has waited"), "{report}");
-    wait::until("the queue's metric", TIMEOUT, || {
-        (class.cluster.metric_sum(1, "lectern_autograder_queue_length") == 1).then_some(())
-    });
+    wait::until_true("the queue's metric", || class.cluster.metric_sum(1, "lectern_autograder_queue_length") == 1);
 
     let _runner = fixture.start_runner("first");
     fixture.await_grade("ada");
@@ -223,7 +223,7 @@ fn killed_runner_repeats_its_check_after_restart() {
     fixture.set_checker(&["--wall", "10s", "--total", "3"]);
     let first = fixture.start_runner("first");
     fixture.submit(&fixture.class.student, "42", 5);
-    wait::until("the check to run", TIMEOUT, || (fixture.count("running") == 1).then_some(()));
+    wait::until_true("the check to run", || fixture.count("running") == 1);
     drop(first);
     let _restarted = fixture.start_runner("first");
     assert_eq!(fixture.await_grade("ada"), "30");
@@ -296,17 +296,12 @@ fn check_is_marked_failed_if_autograder_keeps_crashing() {
     fixture.class.file("tests/run_autograder", "#!/bin/sh\nexit 3\n");
     fixture.set_checker(&[]);
     let _runners = ["first", "second"].map(|name| fixture.start_runner(name));
-    wait::until("both runners", TIMEOUT, || (fixture.count("runners") == 2).then_some(()));
+    wait::until_true("both runners", || fixture.count("runners") == 2);
     fixture.submit(&fixture.class.student, "42", 0);
-    wait::until("the third try to fail", TIMEOUT, || (fixture.count("failed") == 1).then_some(()));
+    wait::until_true("the third try to fail", || fixture.count("failed") == 1);
     assert!(fixture.class.student.text_output(&["check", "show", "cs101/hw1"]).contains("autograder error"));
-    assert!(
-        fixture
-            .class
-            .instructor
-            .text_output(&["notification", "list"])
-            .contains("1 submission got no score from the tests")
-    );
+    let notifications = fixture.class.instructor.text_output(&["notification", "list"]);
+    assert!(notifications.contains("1 submission got no score from the tests"));
 }
 
 #[test]
@@ -317,7 +312,7 @@ fn submission_with_deeply_nested_folders_is_checked() {
     let _runner = checked.start_runner("first");
     checked.class.file(&format!("work-42-0/{}f", "a/".repeat(199)), "deep");
     checked.submit(&checked.class.student, "42", 0);
-    wait::until("the result", TIMEOUT, || (checked.count("checked") == 1).then_some(()));
+    wait::until_true("the result", || checked.count("checked") == 1);
 }
 
 /// A submission that breaks its own sandbox must not make the runner pause. Here, the checker's first test deletes
@@ -338,9 +333,9 @@ fn submissions_cannot_pause_runner() {
     for answer in ["1", "2", "3"] {
         checked.submit(&checked.class.student, answer, 0);
     }
-    wait::until("three failed checks", TIMEOUT, || (checked.count("failed") == 3).then_some(()));
+    wait::until_true("three failed checks", || checked.count("failed") == 3);
     checked.submit(&checked.class.student, "42", 0);
-    wait::until("the next result", TIMEOUT, || (checked.count("checked") == 1).then_some(()));
+    wait::until_true("the next result", || checked.count("checked") == 1);
 }
 
 #[test]
@@ -363,9 +358,9 @@ fn faulty_runner_is_shown_as_paused() {
 
     fs::remove_file(&runs).unwrap();
     fs::create_dir(&runs).unwrap();
-    wait::until("the result", TIMEOUT, || {
+    wait::until_true("the result", || {
         let shown = checked.class.instructor.run(&show).json();
-        (shown["checked"] == 1 && shown["paused_runners"].get(0).is_none()).then_some(())
+        shown["checked"] == 1 && shown["paused_runners"].get(0).is_none()
     });
 }
 
@@ -385,9 +380,7 @@ fn public_tests_give_same_results_locally_and_on_server() {
     assert_eq!(fixture.class.attempts(student, "cs101/hw1"), 0);
 
     let _runner = fixture.start_runner("first");
-    wait::until("a runner", TIMEOUT, || {
-        (fixture.class.instructor.run(&["checker", "show", "cs101/hw1"]).json()["runners"] == 1).then_some(())
-    });
+    wait::until_true("a runner", || fixture.count("runners") == 1);
     let on_runner = student.run(&["check", "run", "cs101/hw1", &work, "--remote"]).json();
     assert_eq!((&on_runner["check"], &on_runner["remote"]["runs_left"]), (&local["check"], &19.into()));
     assert_eq!(fixture.class.attempts(student, "cs101/hw1"), 0);
@@ -413,9 +406,7 @@ fn trace_is_the_same_from_server_machine_and_attempt() {
     fixture.class.instructor.run(&set).ok();
 
     let _runner = fixture.start_runner("first");
-    wait::until("a runner", TIMEOUT, || {
-        (fixture.class.instructor.run(&["checker", "show", "cs101/hw1"]).json()["runners"] == 1).then_some(())
-    });
+    wait::until_true("a runner", || fixture.count("runners") == 1);
     let run = |options: &[&str]| fixture.run_locally(student.command(&[&["test"], options].concat())).json();
     let trace = || run(&["trace", "cs101/hw1"]);
 
@@ -428,7 +419,7 @@ fn trace_is_the_same_from_server_machine_and_attempt() {
     assert_eq!(local["check"]["tests"][0]["trace"], remote);
 
     student.run(&["submit", "cs101/hw1", &path("work")]).ok();
-    wait::until("a result", TIMEOUT, || (run(&["show", "cs101/hw1"])["check"]["state"] == "checked").then_some(()));
+    wait::until_true("a result", || run(&["show", "cs101/hw1"])["check"]["state"] == "checked");
     let of_attempt = trace();
     assert_eq!((&of_attempt["attempt"], &of_attempt["trace"]), (&1.into(), &remote));
 }
@@ -443,8 +434,7 @@ fn checker_is_rejected_if_the_solution_fails_its_tests() {
         let args = ["checker", "set", "cs101/hw1", &tests, "--solution", &solution, "--starter", &starter];
         fixture.run_locally(fixture.class.instructor.command(&args))
     };
-    let refused = set("41");
-    assert!(refused.code == 1 && refused.stderr.contains("✗ the solution gets 1 of 3 points"), "{}", refused.stderr);
+    set("41").assert_failed(1, "✗ the solution gets 1 of 3 points");
     assert!(fixture.class.instructor.run(&["checker", "show", "cs101/hw1"]).json()["checker"].is_null());
     let saved = &set("42").json()["checker"];
     assert_eq!((&saved["version"], &saved["total"]), (&1.into(), &"3".into()));
@@ -456,17 +446,11 @@ fn git_push_prints_the_results_of_the_check() {
     let fixture = Fixture::new();
     fixture.set_checker(&["--total", "3"]);
     let _runner = fixture.start_runner("first");
-    let git = |folder: &str, args: &[&str]| {
-        let output = fixture.class.student.git(&fixture.class.cluster.path(folder), args).output().expect("git starts");
-        RunResult::new(format!("git {}", args.join(" ")), output).ok().stderr
-    };
-    git("", &["clone", "lectern::cs101/hw1"]);
-    fixture.class.file("hw1/answer", "41\n");
-    git("hw1", &["add", "answer"]);
-    git("hw1", &["commit", "--message", "Answer"]);
+    let clone = fixture.git_clone();
+    clone.commit("answer", "41\n");
     // On a busy machine, a push may give up waiting for the results. In that case, the next push shows them.
     let output =
-        wait::until("results", TIMEOUT, || Some(git("hw1", &["push"])).filter(|output| !output.contains("Push again")));
+        wait::until("results", TIMEOUT, || Some(clone.ok(&["push"])).filter(|output| !output.contains("Push again")));
     assert!(output.contains("✓ answers  ✗ is right") && output.contains("1 of 3 points"), "{output}");
     assert_eq!(fixture.class.attempts(&fixture.class.student, "cs101/hw1"), 1);
 }
@@ -484,14 +468,9 @@ fn work_is_graded_with_github_classroom_tests() {
     class.instructor.run(&["checker", "set", "cs101/hw1", &starter]).ok();
     let _runner = checked.start_runner("first");
 
-    let git = |folder: &str, args: &[&str]| {
-        let output = class.student.git(&class.cluster.path(folder), args).output().expect("git starts");
-        RunResult::new(format!("git {}", args.join(" ")), output).ok();
-    };
-    git("", &["clone", "lectern::cs101/hw1"]);
-    class.file("hw1/double.sh", "read n; echo $((2 * n))\n");
-    git("hw1", &["commit", "--all", "--message", "Solve"]);
-    git("hw1", &["push"]);
+    let clone = checked.git_clone();
+    clone.commit("double.sh", "read n; echo $((2 * n))\n");
+    clone.ok(&["push"]);
     assert_eq!(checked.await_grade("ada"), "30");
 }
 
@@ -510,7 +489,7 @@ fn autograder_sees_git_history_and_file_modes() {
     let class = &fixture.class;
     class.file("tests/run_autograder", HISTORY_AUTOGRADER);
     fixture.set_checker(&["--total", "3", "--history"]);
-    let clone = Repository::at(&class.student, class.cluster.path("hw1")).cloned(&["lectern::cs101/hw1"]);
+    let clone = fixture.git_clone();
     clone.write("program", "true\n");
     fs::set_permissions(clone.folder.join("program"), fs::Permissions::from_mode(0o755)).expect("writable");
     let _runner = fixture.start_runner("first");
@@ -518,7 +497,7 @@ fn autograder_sees_git_history_and_file_modes() {
         clone.commit("step", content);
         clone.ok(&["push"]);
     }
-    wait::until("full points", TIMEOUT, || (fixture.await_grade("ada") == "30").then_some(()));
+    wait::until_true("full points", || fixture.await_grade("ada") == "30");
 
     let bob = class.another_student("bob");
     fixture.submit(&bob, "42", 0);

@@ -47,11 +47,11 @@ fn restart(class: &mut Class, nodes: &[u32], ahead_ms: &str) {
 }
 
 fn submit(class: &Class) -> Value {
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "my work").json()["submission"].clone()
+    class.student.submit_text("cs101/hw1", "my work").json()["submission"].clone()
 }
 
 fn assert_exam_not_open(class: &Class) {
-    class.student.run_with_input(&["submit", "cs101/exam", "--text", "-"], "early").refused(REFUSED, "NOT_UNLOCKED");
+    class.student.submit_text("cs101/exam", "early").refused(REFUSED, "NOT_UNLOCKED");
 }
 
 /// Submits repeatedly until the submission time is confirmed (or unconfirmed, if `confirmed` is false). Returns that
@@ -82,9 +82,7 @@ fn two_fast_clocks_do_not_open_exam() {
     let confirmed = await_time_status(&class, true);
     assert_exam_not_open(&class);
     assert!(confirmed["stamped_at"].as_str() < unconfirmed["unconfirmed_at"].as_str(), "{confirmed} {unconfirmed}");
-    wait::until("the status to report the confirmed time", TIMEOUT, || {
-        (class.cluster.status()["time"]["confirmed"] == true).then_some(())
-    });
+    wait::until_true("the status to report the confirmed time", || class.cluster.status()["time"]["confirmed"] == true);
     class.cluster.assert_none_stopped();
 }
 
@@ -112,7 +110,7 @@ fn receipts_become_unconfirmed_after_time_correction() {
     let mut class = start_class(1, true);
     restart(&mut class, &[1], AHEAD_MS);
     let early = wait::until("a submission stamped with the wrong time", TIMEOUT, || {
-        let result = class.student.run_with_input(&["submit", "cs101/exam", "--text", "-"], "early");
+        let result = class.student.submit_text("cs101/exam", "early");
         (result.code == 0).then(|| result.json()["submission"].clone())
     });
     restart(&mut class, &[1], "0");

@@ -47,8 +47,7 @@ fn overwriting_a_local_file_requires_the_force_flag() {
 /// binary data passed as text.
 #[test]
 fn rejects_unusable_input_files() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &[]);
+    let class = Class::with_hw1(1, &[]);
     let fifo = class.cluster.path("fifo.py").to_str().unwrap().to_owned();
     assert!(Command::new("mkfifo").arg(&fifo).status().unwrap().success());
     let picture = class.file("picture.txt", b"GIF89a\0\xff\0");
@@ -85,8 +84,7 @@ fn json_flag_applies_to_usage_errors() {
 #[test]
 #[ignore = "slow"]
 fn student_who_never_signed_in_can_be_graded() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &["--points", "20"]);
+    let class = Class::with_hw1(1, &["--points", "20"]);
     class.admin.run(&["account", "create", "kwabena", "--name", "Kwabena Tauschwald"]).ok();
     class.instructor.run(&["roster", "add", "cs101", "kwabena"]).ok();
     let set = class.instructor.run(&["grade", "set", "cs101/hw1", "kwabena", "25"]).json();
@@ -114,8 +112,7 @@ fn only_staff_see_who_never_signed_in() {
 #[test]
 #[ignore = "slow"]
 fn updating_assignment_prints_settings_but_not_description() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &["--description", "Write a loop."]);
+    let class = Class::with_hw1(1, &["--description", "Write a loop."]);
     class.instructor.run(&["group", "create", "cs101/homework"]).ok();
     let output =
         class.instructor.text_output(&["assignment", "update", "cs101/hw1", "--group", "homework", "--attempts", "2"]);
@@ -133,8 +130,7 @@ fn updating_assignment_prints_settings_but_not_description() {
 fn commands_fail_with_no_quorum_when_majority_is_lost() {
     let mut class = Class::with_nodes(3);
     class.student.run(&["next"]).ok();
-    let dead = class.cluster.kill_leader();
-    class.cluster.await_leader();
+    let dead = class.cluster.fail_over();
     class.cluster.kill_leader();
     // Retry, because the error must come from the surviving node, which may stall briefly on a busy machine.
     let error = wait::until("the loss of quorum to be reported", TIMEOUT, || {

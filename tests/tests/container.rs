@@ -42,7 +42,7 @@ impl Compose {
     }
 
     fn run(&self, node: u16, args: &[&str]) -> RunResult {
-        RunResult::new(args.join(" "), self.command(node, args).output().unwrap())
+        RunResult::of(&mut self.command(node, args))
     }
 
     fn start(&mut self, node: u16, role: &str) {
@@ -93,7 +93,7 @@ fn entry_point_founds_joins_backs_up_and_restores() {
     compose.stop();
     fs::remove_dir_all(compose.folder.path().join("1")).unwrap();
     compose.start(1, "first-node");
-    wait::until("the node to wait", TIMEOUT, || compose.log(1).contains("has no data").then_some(()));
+    wait::until_true("the node to wait", || compose.log(1).contains("has no data"));
     compose.stop();
     compose.run(1, &["restore"]).ok();
     compose.start(1, "first-node");

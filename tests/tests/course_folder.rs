@@ -3,7 +3,6 @@
 use std::fs;
 use std::path::PathBuf;
 
-use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::program::RunResult;
 use lectern_tests::{Class, wait};
 use serde_json::{Value, json};
@@ -36,8 +35,7 @@ impl Folder {
     pub fn course(&self, subcommand: &str, options: &[&str]) -> RunResult {
         let args = [&["course", subcommand, self.dir.to_str().expect("UTF-8")][..], options].concat();
         let mut command = self.class.admin.command(&args);
-        let output = command.env("LECTERN_RUNNER_STATE", self.class.cluster.path("local")).output().expect("it starts");
-        RunResult::new(format!("{command:?}"), output)
+        RunResult::of(command.env("LECTERN_RUNNER_STATE", self.class.cluster.path("local")))
     }
 
     pub fn run(&self, line: &str) -> Value {
@@ -196,7 +194,7 @@ fn hidden_material_stays_hidden_in_both_terms() {
 
     let student = &example.class.student;
     let hits = |word| student.run(&["search", word]).json()["hits"].clone();
-    wait::until("the search index", TIMEOUT, || (hits("wombats") != json!([])).then_some(()));
+    wait::until_true("the search index", || hits("wombats") != json!([]));
     assert_eq!(hits("eleventy"), json!([]));
     assert!(!student.text_output(&["material", "read", "demo/lab"]).contains("eleventy"));
     let saved = example.class.cluster.path("lab.md");
@@ -378,8 +376,7 @@ fn module_is_recognised_by_its_materials() {
 #[test]
 #[ignore = "slow"]
 fn second_init_advises_apply() {
-    let refused = Folder::example().course("init", &[]);
-    assert!(refused.code == REFUSED && refused.stderr.contains("course apply"), "{}", refused.stderr);
+    Folder::example().course("init", &[]).assert_failed(REFUSED, "course apply");
 }
 
 #[test]

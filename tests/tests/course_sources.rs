@@ -71,7 +71,7 @@ fn students_get_only_the_starter_code() {
     assert_eq!(student.run(&["material", "list", "labs"]).column("materials", "slug"), ["notes"]);
 
     let search = |word: &str| student.run(&["search", word]).json().to_string();
-    wait::until("the search index", TIMEOUT, || search("quokkas").contains("notes").then_some(()));
+    wait::until_true("the search index", || search("quokkas").contains("notes"));
     assert!(!search(SECRET).contains("lab1"));
 }
 

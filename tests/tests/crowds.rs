@@ -9,7 +9,7 @@ use lectern_proto::v1::{GetStatusRequest, WatchRequest, WatchStatusRequest};
 use lectern_rpc::v1::cluster_service_client::ClusterServiceClient;
 use lectern_rpc::v1::watch_service_client::WatchServiceClient;
 use lectern_tests::cluster::{STEADY_LEADER, TIMEOUT};
-use lectern_tests::{Class, Cluster, wait};
+use lectern_tests::{Class, Cluster};
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use tonic::metadata::{Ascii, MetadataValue};
 use tonic::transport::{Channel, Endpoint};
@@ -53,7 +53,7 @@ fn flood_of_idle_connections_does_not_block_node() {
     let idle_peers = open_idle_connections(&class.cluster.peer_address(leader), 200);
     let student = class.student.via(&class.cluster.address(leader));
     for round in 1..=5 {
-        student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], &format!("round {round}")).ok();
+        student.submit_text("cs101/hw1", &format!("round {round}")).ok();
     }
     assert_eq!(class.attempts(&student, "cs101/hw1"), 5);
     // Count both closed and refused connections. Whether a connection is closed or refused depends on how fast the
@@ -73,9 +73,8 @@ fn flood_of_idle_connections_does_not_block_node() {
 #[test]
 #[ignore = "slow"]
 fn refuses_connections_until_slot_is_free() {
-    let mut cluster = Cluster::bootstrap(1);
-    cluster.extra_config = "[limits]\nmax_connections = 4\nmax_connections_per_address = 4\n".into();
-    cluster.start_all();
+    let mut cluster =
+        Cluster::bootstrap(1).with_config("[limits]\nmax_connections = 4\nmax_connections_per_address = 4\n").started();
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
     runtime.block_on(async {
         let address = format!("http://{}", cluster.address(1));
@@ -114,16 +113,14 @@ fn refuses_connections_until_slot_is_free() {
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     });
-    wait::until("the refusal in the log", TIMEOUT, || cluster.log(1).contains("all 4 connections").then_some(()));
+    cluster.await_log(1, "all 4 connections");
     cluster.assert_none_stopped();
 }
 
 #[test]
 #[ignore = "slow"]
 fn watchers_cannot_use_up_all_connections() {
-    let mut cluster = Cluster::bootstrap(1);
-    cluster.extra_config = "[limits]\nmax_connections = 8\nmax_connections_per_address = 8\n".into();
-    let class = Class::with_cluster(cluster);
+    let class = Class::with_config(1, "[limits]\nmax_connections = 8\nmax_connections_per_address = 8\n");
     class.assignment("hw1", &[]);
     let authorization: MetadataValue<Ascii> =
         format!("Bearer {}", class.student.token("programs")).parse().expect("ASCII");
@@ -142,7 +139,7 @@ fn watchers_cannot_use_up_all_connections() {
         watching
     });
     assert_eq!(watching.len(), 6, "watches may use exactly 3/4 of the slots");
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "while all of them watch").ok();
+    class.student.submit_text("cs101/hw1", "while all of them watch").ok();
 }
 
 #[test]
@@ -151,6 +148,6 @@ fn node_does_not_start_if_limit_on_open_files_is_too_low() {
     let mut cluster = Cluster::bootstrap(1);
     cluster.open_files = Some(100);
     cluster.start_node(1);
-    wait::until("the node to stop", TIMEOUT, || (!cluster.is_running(1)).then_some(()));
+    cluster.await_exit(1);
     assert!(cluster.log(1).contains("may open 100 files, but a node needs 448"), "{}", cluster.log(1));
 }

@@ -4,7 +4,7 @@
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
-use lectern_tests::cluster::{STEADY_LEADER, TIMEOUT};
+use lectern_tests::cluster::{STEADY_LEADER, TIMEOUT, random_bytes};
 use lectern_tests::disk::SmallDisk;
 use lectern_tests::load::{client, save_drafts};
 use lectern_tests::{Class, Cluster, RunResult, wait};
@@ -32,20 +32,9 @@ fn follower(class: &mut Class) -> u32 {
 
 /// Waits for a node to exit with an error, and returns its log.
 fn await_stop(class: &mut Class, node: u32) -> String {
-    wait::until(&format!("node {node} to stop"), TIMEOUT, || (!class.cluster.is_running(node)).then_some(()));
     let status = class.cluster.await_exit(node);
     assert!(!status.success(), "node {node} ended with {status}:\n{}", class.cluster.log(node));
     class.cluster.log(node)
-}
-
-/// Returns `mib` MiB of incompressible pseudo-random bytes. Each seed gives different data.
-fn random_bytes(seed: u32, mib: u32) -> Vec<u8> {
-    let mut state = u64::from(seed);
-    let step = || {
-        state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        state.to_be_bytes()[0]
-    };
-    std::iter::repeat_with(step).take((mib as usize) << 20).collect()
 }
 
 /// Starts a class on three nodes with fault injection for log syncs. At every sync, node N reads the file `syncN`. That
@@ -64,7 +53,7 @@ fn with_faulty_syncs(config: &str) -> Class {
 }
 
 fn submit(class: &Class, text: &str) {
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], text).ok();
+    class.student.submit_text("cs101/hw1", text).ok();
 }
 
 #[test]
@@ -95,9 +84,9 @@ fn leader_with_slow_disk_transfers_leadership() {
     let client = client(&class.student, &class.cluster.endpoints());
     let slow = class.cluster.await_leader();
     class.file(&format!("sync{slow}"), "50-200");
-    wait::until("another leader", TIMEOUT, || {
+    wait::until_true("another leader", || {
         save_drafts(&client, 8, 80);
-        (class.cluster.await_leader() != slow).then_some(())
+        class.cluster.await_leader() != slow
     });
     let output = class.cluster.log(slow);
     assert!(output.contains("this node's disk holds up all writes: it hands leadership over to node"), "{output}");
@@ -127,8 +116,8 @@ fn hung_disk_of_a_single_server_is_an_outage() {
 
     class.file("sync1", "hang");
     let waiting = class.instructor.start_line("course edit cs101 --title Waiting");
-    wait::until("the stall", TIMEOUT, || class.cluster.log(1).contains("this node's disk hangs").then_some(()));
-    wait::until("the health check to fail", TIMEOUT, || (!is_serving(&class.cluster, 1)).then_some(()));
+    class.cluster.await_log(1, "this node's disk hangs");
+    wait::until_true("the health check to fail", || !is_serving(&class.cluster, 1));
     class.file("sync1", "");
     waiting.finish().ok();
 
@@ -139,7 +128,7 @@ fn hung_disk_of_a_single_server_is_an_outage() {
 
 /// Submits a 1 MiB file of random data generated from `seed`.
 fn submit_file(class: &Class, seed: u32) -> RunResult {
-    let essay = class.file("essay.txt", random_bytes(seed, 1));
+    let essay = class.file("essay.txt", random_bytes(1 << 20, seed.into()));
     class.student.run(&["submit", "cs101/hw1", &essay])
 }
 
@@ -147,11 +136,10 @@ fn submit_file(class: &Class, seed: u32) -> RunResult {
 #[test]
 #[ignore = "needs root"]
 fn only_files_are_refused_when_disk_space_is_low() {
-    let mut class = Class::with_nodes(3);
-    class.assignment("hw1", &[]);
+    let mut class = Class::with_hw1(3, &[]);
     class.instructor.run(&["material", "add", "cs101", &class.file("notes.md", "# Notes\n"), "--slug", "notes"]).ok();
     class.cluster.extra_config = format!("[limits]\ndisk_reserve_mib = {RESERVE_MIB}\n");
-    (1..=3).for_each(|node| class.cluster.kill(node));
+    class.cluster.kill_all();
     let disks: Vec<SmallDisk> =
         (1..=3).map_while(|node| SmallDisk::for_node(&class.cluster, node, LARGE_DISK_MIB)).collect();
     if disks.len() < 3 {
@@ -162,7 +150,7 @@ fn only_files_are_refused_when_disk_space_is_low() {
     // If only the leader is low on space, leadership moves and files are still accepted.
     let first = class.cluster.await_leader();
     disks[first as usize - 1].resize(BELOW_RESERVE_MIB);
-    wait::until("another leader", TIMEOUT, || (class.cluster.await_leader() != first).then_some(()));
+    wait::until_true("another leader", || class.cluster.await_leader() != first);
     submit_file(&class, 2).ok();
 
     for disk in &disks {
@@ -178,8 +166,8 @@ fn only_files_are_refused_when_disk_space_is_low() {
     assert!(refused["error"]["message"].as_str().is_some_and(|message| message.contains("queued on this machine")));
     let pledged = class.student.run(&["submission", "list", "cs101/hw1"]).json()["pledges"][0]["pledged_at"].clone();
     assert!(pledged.is_string(), "the refused work has its submission time");
-    wait::until("the status to report low disk space", TIMEOUT, || {
-        class.cluster.status().to_string().contains("MiB free, less than its reserve of 512 MiB").then_some(())
+    wait::until_true("the status to report low disk space", || {
+        class.cluster.status().to_string().contains("MiB free, less than its reserve of 512 MiB")
     });
     let health = class.cluster.status()["health"].clone();
     assert!(health["condition"] == "disks_full" && health["can_submit"] == false, "{health}");
@@ -189,7 +177,7 @@ fn only_files_are_refused_when_disk_space_is_low() {
     assert!(is_serving(&class.cluster, leader));
     // Newer work for the same assignment would hold back the queued file.
     class.assignment("hw2", &[]);
-    class.student.run_with_input(&["submit", "cs101/hw2", "--text", "-"], "a text is small").ok();
+    class.student.submit_text("cs101/hw2", "a text is small").ok();
     class.instructor.run(&["grade", "set", "cs101/hw1", "ada", "9", "--attempt", "2"]).ok();
     class.instructor.run(&["material", "remove", "cs101/notes"]).ok();
 
@@ -202,8 +190,8 @@ fn only_files_are_refused_when_disk_space_is_low() {
     let attempts = class.student.run(&["submission", "list", "cs101/hw1"]).json();
     let latest = attempts["attempts"].as_array().and_then(|all| all.last()).expect("attempts");
     assert_eq!(latest["submitted_at"], pledged, "{}", sent.stdout);
-    wait::until("the period to be recorded", TIMEOUT, || {
-        (!class.instructor.run_line("outage list").column("full_disks", "began_at").is_empty()).then_some(())
+    wait::until_true("the period to be recorded", || {
+        !class.instructor.run_line("outage list").column("full_disks", "began_at").is_empty()
     });
     class.cluster.assert_none_stopped();
 }
@@ -219,8 +207,7 @@ fn fill_disk(path: &Path) {
 #[test]
 #[ignore = "needs root"]
 fn node_with_full_disk_is_down_until_space_is_freed() {
-    let mut class = Class::with_nodes(3);
-    class.assignment("hw1", &[]);
+    let mut class = Class::with_hw1(3, &[]);
     let node = follower(&mut class);
     class.cluster.kill(node);
     let Some(disk) = SmallDisk::for_node(&class.cluster, node, DISK_MIB) else {
@@ -233,7 +220,7 @@ fn node_with_full_disk_is_down_until_space_is_freed() {
     let mut attempts = 0_u32;
     while class.cluster.is_running(node) && attempts <= DISK_MIB / ESSAY_MIB {
         attempts += 1;
-        let essay = class.file("essay.txt", random_bytes(attempts, ESSAY_MIB));
+        let essay = class.file("essay.txt", random_bytes((ESSAY_MIB as usize) << 20, attempts.into()));
         class.student.run(&["submit", "cs101/hw1", &essay]).ok();
     }
     let output = await_stop(&mut class, node);
@@ -309,8 +296,7 @@ fn flip_bits(file: &Path, positions: impl Iterator<Item = f64>) {
 #[test]
 #[ignore = "slow"]
 fn node_stops_at_startup_if_its_log_is_corrupt() {
-    let mut class = Class::with_nodes(3);
-    class.assignment("hw1", &[]);
+    let mut class = Class::with_hw1(3, &[]);
     (1..=10).for_each(|round| submit(&class, &format!("round {round}")));
     class.cluster.await_caught_up();
     let node = follower(&mut class);
@@ -330,8 +316,7 @@ fn node_stops_at_startup_if_its_log_is_corrupt() {
 #[test]
 #[ignore = "slow"]
 fn node_stops_if_its_state_is_corrupt() {
-    let mut class = Class::with_nodes(3);
-    class.assignment("hw1", &[]);
+    let mut class = Class::with_hw1(3, &[]);
     (1..=10).for_each(|round| submit(&class, &format!("round {round}")));
     let node = follower(&mut class);
     class.cluster.await_caught_up();
@@ -348,8 +333,7 @@ fn node_stops_if_its_state_is_corrupt() {
 #[test]
 #[ignore = "slow"]
 fn diverged_node_stops_while_cluster_continues() {
-    let mut class = Class::with_nodes(3);
-    class.assignment("hw1", &[]);
+    let mut class = Class::with_hw1(3, &[]);
     let node = follower(&mut class);
     class.cluster.kill(node);
     class.cluster.node_env.push((node, "LECTERN_FAULT_STATE_HASH".into(), "differs".into()));
@@ -357,9 +341,9 @@ fn diverged_node_stops_while_cluster_continues() {
     class.cluster.await_caught_up();
     let client = client(&class.student, &class.cluster.endpoints());
     // Nodes compare states every 1,000 entries, but only with peers that are connected at that moment.
-    wait::until("the comparison", TIMEOUT, || {
+    wait::until_true("the comparison", || {
         save_drafts(&client, 50, 1_000);
-        (!class.cluster.is_running(node)).then_some(())
+        !class.cluster.is_running(node)
     });
     let output = await_stop(&mut class, node);
     assert!(output.contains("lectern-server stops:") && output.contains("differs from"), "{output}");

@@ -1,11 +1,11 @@
 //! Checks the Markdown documentation for broken links and pages that no index lists.
 
 use std::fs;
-use std::io::Write as _;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Command;
 
-use serde_json::{Value, json};
+use lectern_tests::program::run_to_completion;
+use serde_json::json;
 
 use crate::layout::root;
 
@@ -85,12 +85,8 @@ fn decisions_in_the_book() -> Vec<String> {
     let input = json!([context, {"items": []}]).to_string();
 
     let mut command = Command::new("python3");
-    command.arg(root().join("scripts/lib/book-decisions.py")).stdin(Stdio::piped()).stdout(Stdio::piped());
-    let mut preprocessor = command.spawn().expect("python runs");
-    preprocessor.stdin.take().expect("stdin is piped").write_all(input.as_bytes()).expect("the book is sent");
-    let output = preprocessor.wait_with_output().expect("the preprocessor ends");
-
-    let book: Value = serde_json::from_slice(&output.stdout).expect("the preprocessor prints a book");
+    command.arg(root().join("scripts/lib/book-decisions.py"));
+    let book = run_to_completion(command, input.as_bytes()).json();
     let added = book["items"].as_array().expect("the book has chapters");
     added.iter().map(|item| item["Chapter"]["path"].as_str().expect("a chapter has a path").to_owned()).collect()
 }

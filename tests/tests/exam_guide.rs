@@ -102,9 +102,9 @@ impl Guide {
     fn recover(&mut self) {
         self.class.student.run_line("quiz finish cs101/midterm --yes").ok();
         self.class.instructor.run_line("quiz reopen cs101/midterm --student ada --time 1s").ok();
-        wait::until("the end of Ada's time", TIMEOUT, || {
+        wait::until_true("the end of Ada's time", || {
             let live = self.class.instructor.run_line("quiz live cs101/midterm").json();
-            (live["students"][0]["state"] == "timed_out").then_some(())
+            live["students"][0]["state"] == "timed_out"
         });
 
         assert_eq!(self.run("--all --time")["students"][0]["seconds_left"], 600);

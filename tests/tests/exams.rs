@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use lectern_tests::exam::{self, CODE, length_ms};
 use lectern_tests::git::Repository;
-use lectern_tests::wait::{self, TIMEOUT};
+use lectern_tests::wait;
 use lectern_tests::{Class, Person};
 use serde_json::Value;
 
@@ -30,7 +30,7 @@ fn git_follows_the_clock() {
     let repository = Repository::at(&student, class.cluster.path("timed-git"));
     let finds_task = |who: &Person| who.run_line("search zebras").ok().stdout.contains("timed-git");
 
-    wait::until("the search index", TIMEOUT, || finds_task(&class.instructor).then_some(()));
+    wait::until_true("the search index", || finds_task(&class.instructor));
     assert!(!finds_task(&student));
     student.run_line(&format!("start cs101/timed-git --code {CODE}")).refused(2, "USAGE");
     student.run_line("assignment download cs101/timed-git").refused(2, "USAGE");
@@ -131,7 +131,7 @@ fn work_queued_in_an_outage_across_the_end_is_on_time() {
         class.cluster.kill(node);
     }
     class.student.inside("midterm").run_line("submit --timeout 2s").refused(5, "QUEUED");
-    wait::until("the original end", TIMEOUT, || (started.elapsed() > Duration::from_secs(21)).then_some(()));
+    wait::until_true("the original end", || started.elapsed() > Duration::from_secs(21));
     class.cluster.start_all();
 
     class.student.run_line("outbox send").ok();
@@ -150,9 +150,8 @@ fn offline_laptop_gains_no_time() {
     // This cluster has no second node, so nothing answers at its address.
     let offline = class.student.via(&class.cluster.endpoint(2)).inside("midterm");
     offline.run_line("submit --timeout 1s").refused(5, "QUEUED");
-    wait::until("the end", TIMEOUT, || {
-        (class.instructor.run_line("quiz live cs101/midterm").column("students", "state") == ["timed_out"])
-            .then_some(())
+    wait::until_true("the end", || {
+        class.instructor.run_line("quiz live cs101/midterm").column("students", "state") == ["timed_out"]
     });
 
     class.student.run_line("outbox send");

@@ -157,7 +157,7 @@ fn drawn_log(screen: &str, node: u32) -> Option<(Vec<char>, u64)> {
 
 /// Kills all nodes, and compares what the monitor has drawn with the entries on their disks.
 fn assert_drawn_logs_are_real(cluster: &mut Cluster, screen: &str) {
-    (1..=3).for_each(|node| cluster.kill(node));
+    cluster.kill_all();
     for node in 1..=3 {
         let data = cluster.data_dir(node);
         let stored = server(&["inspect", "--data", data.to_str().expect("UTF-8"), "--log", "--limit", "0"]).json();

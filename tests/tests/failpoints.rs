@@ -50,8 +50,7 @@ struct Fixture {
 
 impl Fixture {
     fn new(limits: &str) -> Self {
-        let mut class = Class::with_nodes(3);
-        class.assignment("hw1", &[]);
+        let mut class = Class::with_hw1(3, &[]);
         class.assignment("files", &[]);
         // Avoid unplanned elections. A failpoint for the leader is set on one node only, so that node must stay the
         // leader.
@@ -61,8 +60,7 @@ impl Fixture {
                 let file = class.file(&format!("{name}{node}"), "");
                 class.cluster.node_env.push((node, variable.into(), format!("@{file}")));
             }
-            class.cluster.kill(node);
-            class.cluster.start_node(node);
+            class.cluster.restart(node);
             class.cluster.await_caught_up();
         }
         let load = Load::start(&class, "hw1", WRITERS);
@@ -90,9 +88,6 @@ impl Fixture {
     /// Waits for `node` to crash at `failpoint`, then clears the failpoint and restarts the node.
     fn restart_after_crash(&mut self, node: u32, failpoint: Failpoint) {
         let cluster = &mut self.class.cluster;
-        wait::until(&format!("node {node} to die {}", failpoint.name()), TIMEOUT, || {
-            (!cluster.is_running(node)).then_some(())
-        });
         cluster.await_exit(node);
         let log = cluster.log(node);
         // Other threads may have logged more lines after the crash message.
@@ -154,9 +149,9 @@ fn crash_in_normal_operation_loses_no_data() {
                 // A follower only sends replies when clients read from it, so send reads to this node. The last read
                 // gets no reply, because the node crashes.
                 let student = fixture.class.student.via(&fixture.class.cluster.address(node));
-                wait::until(&format!("node {node} to have answered {times} times"), TIMEOUT, || {
+                wait::until_true(&format!("node {node} to have answered {times} times"), || {
                     student.run(&["submission", "list", "cs101/files"]);
-                    (!fixture.class.cluster.is_running(node)).then_some(())
+                    !fixture.class.cluster.is_running(node)
                 });
             }
             fixture.restart_after_crash(node, failpoint);
@@ -203,9 +198,9 @@ fn crash_during_snapshot_loses_no_data() {
                 fixture.status(behind)?.snapshots.iter().any(|snapshot| snapshot.bytes_done > 1 << 20).then_some(())
             });
             let third = 6 - leader - behind;
-            wait::until("leadership to be handed over", TIMEOUT, || {
+            wait::until_true("leadership to be handed over", || {
                 fixture.class.cluster.run_as_operator(&["transfer-leader", &third.to_string(), "--yes"]);
-                (!fixture.class.cluster.is_running(leader)).then_some(())
+                !fixture.class.cluster.is_running(leader)
             });
         }
         fixture.restart_after_crash(leader, failpoint);
@@ -222,8 +217,7 @@ fn crash_while_leader_reads_log_loses_no_data() {
     fixture.class.cluster.kill(behind);
     fixture.load.await_more();
     // Restart the future leader, so that it has to read the older entries from disk.
-    fixture.class.cluster.kill(next);
-    fixture.class.cluster.start_node(next);
+    fixture.class.cluster.restart(next);
     fixture.recover();
     fixture.class.cluster.retry_as_operator(&["transfer-leader", &next.to_string(), "--yes"]);
     for failpoint in LOG_READ {

@@ -12,9 +12,7 @@ use lectern_tests::{Class, Cluster, Person, wait};
 
 /// Starts three nodes with long election timeouts, so that the leader doesn't change by accident.
 fn class_with_steady_leader() -> Class {
-    let mut cluster = Cluster::bootstrap(3);
-    cluster.extra_config = STEADY_LEADER.into();
-    let class = Class::with_cluster(cluster);
+    let class = Class::with_config(3, STEADY_LEADER);
     class.assignment("hw1", &[]);
     class
 }
@@ -25,11 +23,10 @@ fn submit_request(text: &str) -> v1::SubmitRequest {
 
 #[test]
 fn submissions_succeed_with_one_node_down() {
-    let mut class = Class::with_nodes(3);
-    class.assignment("hw1", &[]);
+    let mut class = Class::with_hw1(3, &[]);
     for node in 1..=3 {
         class.cluster.kill(node);
-        class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], &format!("without {node}")).ok();
+        class.student.submit_text("cs101/hw1", &format!("without {node}")).ok();
         class.cluster.start_node(node);
         class.cluster.await_leader();
         class.cluster.await_caught_up();
@@ -46,7 +43,7 @@ fn sigterm_transfers_leadership_and_exits_cleanly() {
     assert_eq!(class.cluster.terminate(leader), Some(0), "{}", class.cluster.log(leader));
     let log = class.cluster.log(leader);
     assert!(!log.contains("no other node took over the leadership in time"), "{log}");
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "after the hand-over").ok();
+    class.student.submit_text("cs101/hw1", "after the hand-over").ok();
 }
 
 /// Nodes 1 and 2 advertise a client address where nothing listens, so node 3 must end up as the leader.
@@ -61,7 +58,7 @@ fn leader_with_wrong_client_address_steps_down() {
     cluster.kill(3);
     let leader = cluster.await_leader();
     cluster.start_node(3);
-    wait::until("node 3 to lead", TIMEOUT, || (cluster.await_leader() == 3).then_some(()));
+    wait::until_true("node 3 to lead", || cluster.await_leader() == 3);
     let status = cluster.status();
     let notice = status["nodes"][leader as usize - 1]["notice"].as_str().unwrap_or_default();
     assert!(notice.contains("correct `client_advertise`"), "{status}");
@@ -70,23 +67,22 @@ fn leader_with_wrong_client_address_steps_down() {
 
 #[test]
 fn writes_fail_without_a_majority() {
-    let mut class = Class::with_nodes(3);
-    class.assignment("hw1", &[]);
+    let mut class = Class::with_hw1(3, &[]);
     class.cluster.kill(1);
     class.cluster.kill(2);
     let ask = ["thread", "ask", "cs101/hw1", "--title", "Who is there?", "--body", "Anybody?", "--timeout", "3s"];
     let ran = class.student.run(&ask);
     assert!(ran.code == 4 || ran.code == 6, "{}: {}", ran.code, ran.stderr);
     let ran = class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-", "--timeout", "3s"], "into the void");
-    assert!(ran.code == 5 && ran.stderr.contains("NOT submitted"), "{}: {}", ran.code, ran.stderr);
+    ran.assert_failed(5, "NOT submitted");
     let status = class.cluster.status();
     assert!(status["leader"].is_null(), "{status}");
     // By now, the node holds no more writes, and says at once that nothing was changed.
     let other = ["thread", "ask", "cs101/hw1", "--title", "Hello?", "--body", "Anybody?", "--timeout", "3s"];
-    wait::until("a certain failure", TIMEOUT, || (class.student.run(&other).code == 4).then_some(()));
+    wait::until_true("a certain failure", || class.student.run(&other).code == 4);
     class.cluster.start_node(1);
     class.cluster.await_leader();
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "with a majority").ok();
+    class.student.submit_text("cs101/hw1", "with a majority").ok();
     assert_eq!(class.attempts(&class.student, "cs101/hw1"), 2, "the queued submission is sent first, exactly once");
 }
 
@@ -117,7 +113,7 @@ fn lagging_node_catches_up_from_snapshot() {
     const ENTRIES: u64 = 10_000;
     let mut class = Class::with_nodes(3);
     class.cluster.extra_config = "[limits]\nlog_keep_entries = 2000\n".into();
-    (1..=3).for_each(|node| class.cluster.kill(node));
+    class.cluster.kill_all();
     class.cluster.start_all();
     class.assignment("hw1", &[]);
     let leader = class.cluster.await_leader();
@@ -149,11 +145,7 @@ fn max_commit_index(class: &Class) -> u64 {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn requests_with_same_idempotency_key_create_one_submission() {
-    let class = tokio::task::spawn_blocking(|| {
-        let class = Class::with_nodes(3);
-        class.assignment("hw1", &[]);
-        class
-    });
+    let class = tokio::task::spawn_blocking(|| Class::with_hw1(3, &[]));
     let class = class.await.expect("the class starts");
     let first = client(&class.student, &class.cluster.address(1));
     let second = client(&class.student, &class.cluster.address(2));
@@ -173,8 +165,7 @@ async fn requests_with_same_idempotency_key_create_one_submission() {
 #[test]
 #[ignore = "slow"]
 fn retrying_after_lost_reply_creates_one_submission() {
-    let mut class = Class::with_nodes(1);
-    class.assignment("hw1", &[]);
+    let mut class = Class::with_hw1(1, &[]);
     let direct = class.cluster.address(1);
     let proxy_address = direct.replace(".1:7600", ".9:7600");
     class.cluster.kill(1);
@@ -190,9 +181,7 @@ fn retrying_after_lost_reply_creates_one_submission() {
         async move { client.call(submit_request("heard once")).await }
     });
     let here = class.student.via(&direct);
-    wait::until("the submission whose reply is lost", TIMEOUT, || {
-        (class.attempts(&here, "cs101/hw1") == 1).then_some(())
-    });
+    wait::until_true("the submission whose reply is lost", || class.attempts(&here, "cs101/hw1") == 1);
     assert!(!call.is_finished(), "the reply cannot have arrived");
     proxy.reset();
     let answer = runtime.block_on(call).expect("no panic").expect("the retry with the same key succeeds");
@@ -304,10 +293,9 @@ fn saved_token_is_not_sent_to_other_cluster() {
 
 #[test]
 fn every_node_returns_the_latest_data() {
-    let class = Class::with_nodes(3);
-    class.assignment("hw1", &[]);
+    let class = Class::with_hw1(3, &[]);
     for round in 1..=5 {
-        class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], &format!("round {round}")).ok();
+        class.student.submit_text("cs101/hw1", &format!("round {round}")).ok();
         for node in 1..=3 {
             let here = class.student.via(&class.cluster.address(node));
             assert_eq!(class.attempts(&here, "cs101/hw1"), round, "node {node}");
@@ -319,30 +307,29 @@ fn every_node_returns_the_latest_data() {
 #[ignore = "slow"]
 fn node_with_skewed_clock_never_leads() {
     const HOUR_MS: i64 = 3_600_000;
-    let mut class = Class::with_nodes(3);
-    class.assignment("hw1", &["--due", "+30m"]);
+    let mut class = Class::with_hw1(3, &["--due", "+30m"]);
     // Restart the leader with its clock an hour ahead.
     let skewed = class.cluster.kill_leader();
     class.cluster.node_env.push((skewed, "LECTERN_FAULT_CLOCK_OFFSET_MS".into(), HOUR_MS.to_string()));
     class.cluster.start_node(skewed);
     class.cluster.await_caught_up();
-    let submitted = class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "on time").json();
+    let submitted = class.student.submit_text("cs101/hw1", "on time").json();
     assert_eq!(submitted["submission"]["late"], false, "{submitted}");
     // Transferring leadership to the skewed node is refused because of its clock. Every node must still recognize the
     // operator, including the skewed node.
     for node in 1..=3 {
-        wait::until(&format!("node {node} to pass on why"), TIMEOUT, || {
+        wait::until_true(&format!("node {node} to pass on why"), || {
             let transfer = ["transfer-leader", &skewed.to_string(), "--yes"];
             let ran = class.cluster.run_as_operator_via(&class.cluster.address(node), &transfer);
             assert!(!ran.stderr.contains("NOT_AN_OPERATOR"), "{}", ran.stderr);
-            ran.stderr.contains("its clock is 3").then_some(())
+            ran.stderr.contains("its clock is 3")
         });
     }
     // Even when only two nodes are left, the node with the correct clock becomes the leader instead of the skewed node.
     let leader = class.cluster.kill_leader();
     assert_ne!(leader, skewed);
     assert_ne!(class.cluster.await_leader(), skewed);
-    let again = class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "on time too").json();
+    let again = class.student.submit_text("cs101/hw1", "on time too").json();
     assert_eq!(again["submission"]["late"], false, "{again}");
     let shown = again["submission"]["stamped_at"].as_str().expect("a time").to_owned();
     let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("after 1970");
@@ -369,11 +356,11 @@ fn outage_at_due_date_makes_nobody_late() {
         signal_all("CONT");
         pause *= 2;
     };
-    wait::until("the due date plus the pause to pass", TIMEOUT, || (now() >= due + pause).then_some(()));
+    wait::until_true("the due date plus the pause to pass", || now() >= due + pause);
     signal_all("CONT");
-    wait::until("the outage to be recorded", TIMEOUT, || {
-        let submitted = class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "not my fault").json();
-        (submitted["submission"]["late"] == false).then_some(())
+    wait::until_true("the outage to be recorded", || {
+        let submitted = class.student.submit_text("cs101/hw1", "not my fault").json();
+        submitted["submission"]["late"] == false
     });
     class.cluster.assert_none_stopped();
 }
@@ -386,8 +373,7 @@ fn class_with_clock_offsets(file: impl Fn(u32) -> String) -> Class {
     for node in 1..=3 {
         let offset = class.file(&file(node), "0");
         class.cluster.node_env.push((node, "LECTERN_FAULT_CLOCK_OFFSET_MS".into(), format!("@{offset}")));
-        class.cluster.kill(node);
-        class.cluster.start_node(node);
+        class.cluster.restart(node);
         class.cluster.await_caught_up();
     }
     class
@@ -402,10 +388,10 @@ fn suspend_past_due_date(class: &mut Class) {
     class.file("clock", NIGHT_MS);
     let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("after 1970");
     let morning = format_time(now + Duration::from_hours(7));
-    wait::until("the morning", TIMEOUT, || {
-        let submitted = class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "slept well").json();
+    wait::until_true("the morning", || {
+        let submitted = class.student.submit_text("cs101/hw1", "slept well").json();
         assert_eq!(submitted["submission"]["late"], false, "{submitted}");
-        (submitted["submission"]["stamped_at"].as_str().expect("a time") > morning.as_str()).then_some(())
+        submitted["submission"]["stamped_at"].as_str().expect("a time") > morning.as_str()
     });
     class.cluster.assert_none_stopped();
 }
@@ -465,7 +451,7 @@ fn leader_steps_down_after_clock_jump() {
     class.file(&format!("clock{leader}"), "0");
     class.cluster.kill(other);
     class.cluster.await_leader();
-    let again = class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "on time").json();
+    let again = class.student.submit_text("cs101/hw1", "on time").json();
     assert_eq!(again["submission"]["late"], false, "{again}");
     class.cluster.start_node(other);
     class.cluster.await_caught_up();
@@ -481,8 +467,7 @@ fn format_time(since_epoch: Duration) -> String {
 #[test]
 #[ignore = "slow"]
 fn student_cannot_obtain_a_classmates_chunk_by_knowing_its_digest() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &[]);
+    let class = Class::with_hw1(1, &[]);
     let secret = class.file("secret.txt", "the model answer nobody else has");
     class.student.run(&["submit", "cs101/hw1", &secret]).ok();
     let digest = blake3::hash(b"the model answer nobody else has").as_bytes().to_vec();

@@ -18,8 +18,7 @@ fn count_calls(class: &Class, person: &Person, command: &str) -> u64 {
 
 #[test]
 fn common_subcommands_make_few_calls() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &[]);
+    let class = Class::with_hw1(1, &[]);
     let items = class.file("items.toml", "[[item]]\nkind = \"short_text\"\nprompt = \"Who?\"\naccepted = [\"Ada\"]\n");
     class.instructor.run(&["item", "add", "cs101", &items]).ok();
     let quiz = class.file("quiz.toml", "[[entry]]\nitem = 1\n");

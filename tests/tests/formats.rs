@@ -2,12 +2,10 @@
 
 use lectern_client::Reason;
 use std::fs;
-use std::io::{Cursor, Write as _};
 
-use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::{Class, wait};
-use zip::ZipWriter;
-use zip::write::SimpleFileOptions;
+
+use crate::submitted_work::zip_archive;
 
 const RUBRIC: &str = r#"
 criterion = [{ key = "q1", title = "Herons", points = "10" }, { key = "q2", title = "Otters", points = "15" }]
@@ -71,17 +69,12 @@ fn export_for_moodle_names_and_caps_a_bonus() {
 #[test]
 fn word_document_is_readable_and_searchable() {
     let class = Class::shared();
-    let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
-    for (name, content) in DOCX {
-        zip.start_file(name, SimpleFileOptions::default()).expect("writing to memory cannot fail");
-        zip.write_all(content.as_bytes()).expect("writing to memory cannot fail");
-    }
-    let file = class.file("salamanders.docx", zip.finish().expect("writing to memory cannot fail").into_inner());
+    let file = class.file("salamanders.docx", zip_archive(&DOCX));
     class.instructor.run(&["material", "add", "cs101", &file]).ok();
     let pages = class.student.run(&["material", "read", "cs101/salamanders"]).ok().stdout;
     assert!(pages.contains("Axolotls regrow limbs."), "{pages}");
-    wait::until("the document to be indexed", TIMEOUT, || {
-        class.student.run(&["search", "axolotls"]).ok().stdout.contains("salamanders").then_some(())
+    wait::until_true("the document to be indexed", || {
+        class.student.run(&["search", "axolotls"]).ok().stdout.contains("salamanders")
     });
 }
 
@@ -91,13 +84,12 @@ fn notebook_is_searchable_and_found_by_a_part_of_its_key() {
     let notebook =
         r#"{"cells": [{"cell_type": "markdown", "source": "Narwhals have one tusk. <!-- Belugas none. -->"}]}"#;
     class.instructor.run(&["material", "add", "cs101", &class.file("arctic-whales.ipynb", notebook)]).ok();
-    wait::until("the notebook to be indexed", TIMEOUT, || {
-        class.student.run(&["search", "narwhals"]).ok().stdout.contains("arctic-whales").then_some(())
+    wait::until_true("the notebook to be indexed", || {
+        class.student.run(&["search", "narwhals"]).ok().stdout.contains("arctic-whales")
     });
     assert!(!class.student.run(&["search", "belugas"]).stdout.contains("arctic-whales"));
 
-    let refused = class.student.run(&["material", "read", "cs101/Whales"]);
-    assert!(refused.code == 1 && refused.stderr.contains("cs101/arctic-whales"), "{}", refused.stderr);
+    class.student.run(&["material", "read", "cs101/Whales"]).assert_failed(1, "cs101/arctic-whales");
 }
 
 #[test]

@@ -7,11 +7,10 @@ use std::path::Path;
 
 use lectern_client::{Destination, v1};
 use lectern_test_kit::fake_ollama::answer;
-use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::git::Repository;
 use lectern_tests::runners::Runners;
 use lectern_tests::tutored::TutoredClass;
-use lectern_tests::{Class, Person, load, wait};
+use lectern_tests::{Class, Person, RunResult, load, wait};
 use serde_json::Value;
 
 use crate::submitted_work::zip_archive;
@@ -275,7 +274,7 @@ fn starter_that_passes_every_test_is_held_back() {
     let _runner = runners.start(&class, "robin");
     let await_held = |is_held: bool| {
         let is_reached = || staff.run_line("assignment show cs101/hw").json()["starter_held"] == is_held;
-        wait::until("the trial run", TIMEOUT, || is_reached().then_some(()));
+        wait::until_true("the trial run", is_reached);
     };
     let list =
         r#"{"tests": [{"name": "adds", "run": "sh add.sh", "output": "4", "comparison": "included", "points": 1}]}"#;
@@ -347,14 +346,7 @@ fn copy_of_an_open_solution_is_kept_back() {
     }
     staff.run_line("assignment create cs101/p1 --types files --due +7d --starter p1").ok();
     let mut set = staff.command(&["test", "set", "cs101/p1", "p1", "--solution", "p1/solutions"]);
-    assert!(
-        set.current_dir(staff.folder())
-            .env("LECTERN_RUNNER_STATE", runners.path("local"))
-            .output()
-            .unwrap()
-            .status
-            .success()
-    );
+    RunResult::of(set.current_dir(staff.folder()).env("LECTERN_RUNNER_STATE", runners.path("local"))).ok();
     staff.run_line("test set cs101/p1 p1").ok();
 
     let copy = format!("# From project 1.\n{SOLVED}");

@@ -7,7 +7,7 @@ use std::path::Path;
 use std::process::Child;
 
 use lectern_client::{Dirs, LocalFile, NewPush, NewSubmission, submit_work_once, v1};
-use lectern_tests::cluster::{TIMEOUT, make_file};
+use lectern_tests::cluster::make_file;
 use lectern_tests::git::Repository;
 use lectern_tests::{Class, Person, RunResult, load, wait};
 use serde_json::Value;
@@ -143,7 +143,7 @@ fn race(clones: [&Repository; 2], meanwhile: impl FnOnce()) -> &Repository {
         make_executable(&clone.folder.join(".git/hooks/pre-push"));
         clone.command(&["push"]).spawn().unwrap()
     });
-    wait::until("both pushes", TIMEOUT, || clones.iter().all(|clone| clone.read(".git/ready").is_some()).then_some(()));
+    wait::until_true("both pushes", || clones.iter().all(|clone| clone.read(".git/ready").is_some()));
     meanwhile();
     for name in [".git/hooks/pre-push", ".git/ready"] {
         for clone in clones {

@@ -1,7 +1,6 @@
 //! Tests anonymous grading, bulk grade changes and regrade requests, as staff and as students. Several tests kill the
 //! leader midway.
 
-use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::{Class, Person, wait};
 use serde_json::Value;
 
@@ -14,8 +13,7 @@ fn text<'a>(value: &'a Value, field: &str) -> &'a str {
 #[test]
 #[ignore = "slow"]
 fn anonymous_grading_hides_names_until_posted() {
-    let mut class = Class::with_nodes(3);
-    class.assignment("hw1", &["--points", "10", "--anonymous", "true"]);
+    let mut class = Class::with_hw1(3, &["--points", "10", "--anonymous", "true"]);
     let essay = class.file("ada-lovelace.txt", "A symmetry is a bijection.");
     class.student.run(&["submit", HW, &essay]).ok();
     let listed = class.instructor.run(&["submission", "list", HW]).json();
@@ -31,8 +29,7 @@ fn anonymous_grading_hides_names_until_posted() {
         (book["rows"][0]["cells"]["hw1"]["score"].clone(), book["rows"][0]["current_score"].clone())
     };
     assert_eq!(gradebook_scores(&class), (Value::Null, "0".into()));
-    class.cluster.kill_leader();
-    class.cluster.await_leader();
+    class.cluster.fail_over();
     class.instructor.run(&["grade", "post", HW]).ok();
     assert_eq!(gradebook_scores(&class), ("8".into(), "8".into()));
     let shown = class.instructor.run(&["submission", "show", HW, "ada"]).json();
@@ -61,8 +58,7 @@ fn csv_grade_import_matches_preview() {
     let preview = class.instructor.run(&["grade", "import", "cs101", &file, "--preview"]).json();
     assert_eq!((&preview["changed"], &preview["changes"][0]["after"]), (&2.into(), &"7.5".into()), "{preview}");
     assert_eq!(class.instructor.run(&["gradebook", "export", "cs101"]).stdout, out, "nothing is changed yet");
-    class.cluster.kill_leader();
-    class.cluster.await_leader();
+    class.cluster.fail_over();
     let done = class.instructor.run(&["grade", "import", "cs101", &file]).json();
     assert_eq!(done["changes"], preview["changes"]);
     // The totals are updated too: 25.5 of 30 points is 85%.
@@ -76,7 +72,7 @@ fn csv_grade_import_matches_preview() {
     let registrar = class.instructor.run(&["gradebook", "registrar", "cs101"]).stdout;
     assert!(registrar.starts_with("sis_user_id,login_id,full_name,section,final_score,final_grade\n"), "{registrar}");
     assert!(registrar.lines().any(|line| line.starts_with("sis-ada,ada,") && line.contains("85.00")), "{registrar}");
-    class.student.run_with_input(&["submit", HW, "--text", "-"], "better").ok();
+    class.student.submit_text(HW, "better").ok();
     for args in [["gradebook", "registrar", "cs101"], ["course", "complete", "cs101"]] {
         let refused = class.instructor.run(&args).refused(1, "WRONG_STATE").to_string();
         assert!(refused.contains("Not graded yet: hw1 (ada)"), "{refused}");
@@ -138,8 +134,7 @@ fn regrade_is_requested_reassigned_and_granted() {
     };
     assert_eq!((open_counts(&class.instructor), open_counts(&tom)), ((1.into(), 1.into()), (1.into(), 0.into())));
     class.instructor.run(&["thread", "reply", &request, "--body", "Which line?"]).ok();
-    class.cluster.kill_leader();
-    class.cluster.await_leader();
+    class.cluster.fail_over();
     let home = class.student.run(&["status"]).json();
     let unread = home["unread"].as_array().expect("unread is an array");
     assert!(unread.iter().any(|item| item["title"] == "Regrade of hw1"), "{home}");
@@ -169,11 +164,10 @@ fn extension_removes_the_score_given_for_missing_work() {
     class.instructor.run(&["policy", "set", "cs101", "--missing", "0"]).ok();
     class.assignment("hw1", &["--points", "10", "--due", "2020-01-06 23:59"]);
     let await_score = |class: &Class, wanted: &Value| {
-        wait::until("the score of missing work to change", TIMEOUT, || (score(class) == *wanted).then_some(()));
+        wait::until_true("the score of missing work to change", || score(class) == *wanted);
     };
     await_score(&class, &"0".into());
-    class.cluster.kill_leader();
-    class.cluster.await_leader();
+    class.cluster.fail_over();
     class.instructor.run(&["override", "set", HW, "--student", "ada", "--due", "+3d", "--reason", "was ill"]).ok();
     await_score(&class, &Value::Null);
     let audit = class.instructor.run(&["audit", "list", "cs101"]).json();
@@ -205,8 +199,7 @@ fn assigned_grader_is_notified() {
 #[test]
 #[ignore = "slow"]
 fn repeated_upload_and_curve_add_the_curve_once() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &["--points", "100"]);
+    let class = Class::with_hw1(1, &["--points", "100"]);
     let sheet = class.file("sheet.csv", "username,score\nada,70\n");
     let run_script = || {
         class.instructor.run(&["feedback", "upload", HW, &sheet]).ok();
@@ -313,8 +306,7 @@ fn regrade_of_one_criterion_reaches_the_team() {
 #[test]
 #[ignore = "slow"]
 fn import_warns_only_about_surprises() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &["--points", "50"]);
+    let class = Class::with_hw1(1, &["--points", "50"]);
     let run = |line: &str| class.instructor.run_line(line).ok();
     let import = |score: u32| {
         let sheet = class.file("scores.csv", format!("student,hw1\nada,{score}\n"));
@@ -342,8 +334,7 @@ fn import_warns_only_about_surprises() {
 #[test]
 #[ignore = "slow"]
 fn score_warning_names_a_working_undo() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &["--points", "100"]);
+    let class = Class::with_hw1(1, &["--points", "100"]);
     let rubric = class.file("rubric.toml", "[[criterion]]\nkey = \"works\"\ntitle = \"Works\"\npoints = \"100\"\n");
     class.instructor.run(&["rubric", "set", HW, &rubric]).ok();
     let run = |line: &str| class.instructor.run_line(line).ok().stderr;

@@ -57,8 +57,7 @@ fn two_helpers_get_different_students_while_leader_dies() {
 
 #[test]
 fn course_copy_keeps_answers_to_tests() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &[]);
+    let class = Class::with_hw1(1, &[]);
     let runtime = Runtime::new().expect("a runtime");
     let admin = client(&class.admin, &class.cluster.endpoints());
     let answer = v1::SetTestAnswerRequest {

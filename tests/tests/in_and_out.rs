@@ -46,12 +46,11 @@ fn assert_upload_blocks_fetch(upload: &[&str], class: &Class, fetch: &[&str]) {
 #[test]
 #[ignore = "slow"]
 fn submissions_can_be_graded_in_a_local_folder() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &["--points", "10"]);
+    let class = Class::with_hw1(1, &["--points", "10"]);
     let bob = class.another_student("bob");
     let essay = class.file("ada/essay.txt", "first");
     class.student.run(&["submit", "cs101/hw1", &essay, "--comment", "Please be kind."]).ok();
-    bob.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "in words alone").ok();
+    bob.submit_text("cs101/hw1", "in words alone").ok();
     let dir = class.cluster.path("grading");
     let fetch = ["submission", "fetch", "cs101/hw1", "--dir", text(&dir)];
     let first = file_states(&class.instructor.run(&fetch).json(), &dir);
@@ -137,9 +136,7 @@ fn uploading_unedited_folder_changes_no_grades() {
     class.student.run_with_input(&submit, "second").ok();
     let ada_submission =
         |name: &str| class.instructor.run(&["submission", "list", name]).json()["submissions"][0].clone();
-    wait::until("missing work to get its score", TIMEOUT, || {
-        (ada_submission("cs101/hw2")["grade"]["automatic"] == true).then_some(())
-    });
+    wait::until_true("missing work to get its score", || ada_submission("cs101/hw2")["grade"]["automatic"] == true);
     for (name, warning) in [("cs101/hw1", "attempt 2 is the one to grade"), ("cs101/hw2", "")] {
         let (dir, before) = (class.cluster.path(name), ada_submission(name));
         class.instructor.run(&["submission", "fetch", name, "--dir", text(&dir)]).ok();
@@ -165,7 +162,7 @@ fn download_without_submissions_names_the_score_sheet() {
 fn scores_can_be_corrected_after_interrupted_upload() {
     let class = Class::shared();
     class.assignment("half-uploaded", &["--points", "10"]);
-    class.student.run_with_input(&["submit", "cs101/half-uploaded", "--text", "-"], "first").ok();
+    class.student.submit_text("cs101/half-uploaded", "first").ok();
     let dir = class.cluster.path("half-uploaded");
     class.instructor.run(&["submission", "fetch", "cs101/half-uploaded", "--dir", text(&dir)]).ok();
     // Simulate an interrupted upload: the grade is saved on the server, but not recorded in the folder.
@@ -180,10 +177,9 @@ fn scores_can_be_corrected_after_interrupted_upload() {
 #[test]
 #[ignore = "slow"]
 fn upload_accepts_pseudonyms_after_grades_are_posted() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &["--points", "10", "--anonymous", "true"]);
+    let class = Class::with_hw1(1, &["--points", "10", "--anonymous", "true"]);
     for person in [&class.student, &class.another_student("bob")] {
-        person.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "in words alone").ok();
+        person.submit_text("cs101/hw1", "in words alone").ok();
     }
     let dir = class.cluster.path("grading");
     class.instructor.run(&["submission", "fetch", "cs101/hw1", "--dir", text(&dir)]).ok();
@@ -203,17 +199,8 @@ fn upload_accepts_pseudonyms_after_grades_are_posted() {
 
 /// Installs nbgrader into `to` and returns the path of its sample course. Returns `None` if pip is missing or fails.
 fn install_nbgrader_sample(to: &Path) -> Option<PathBuf> {
-    let fetched = Command::new("pip")
-        .args([
-            "install",
-            "--no-deps",
-            "--quiet",
-            "--disable-pip-version-check",
-            "--target",
-            text(to),
-            "nbgrader==0.9.6",
-        ])
-        .output();
+    let options = ["--no-deps", "--quiet", "--disable-pip-version-check", "--target", text(to)];
+    let fetched = Command::new("pip").arg("install").args(options).arg("nbgrader==0.9.6").output();
     let course = to.join("nbgrader/docs/source/user_guide");
     match fetched {
         Ok(done) if done.status.success() && course.join("grades.csv").exists() => Some(course),
@@ -374,10 +361,9 @@ fn exported_course_can_be_imported_into_another_cluster() {
 #[test]
 #[ignore = "needs python3"]
 fn course_export_includes_submissions_and_feedback() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &["--points", "10", "--anonymous", "true"]);
+    let class = Class::with_hw1(1, &["--points", "10", "--anonymous", "true"]);
     class.assignment("exam", &["--points", "10"]);
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "my words").ok();
+    class.student.submit_text("cs101/hw1", "my words").ok();
     class.instructor.run(&["grade", "set", "cs101/exam", "ada", "6", "--feedback", "Well argued."]).ok();
     // `Ada` and `ada` are the same user, so this updates the existing grade and keeps its feedback.
     class.instructor.run(&["grade", "set", "cs101/exam", "Ada", "7"]).ok();
@@ -439,7 +425,7 @@ fn interrupted_import_of_a_course_can_be_resumed() {
     for probe in [["course", "show", "cs104"], ["material", "read", "cs104/notes"], ["assignment", "show", "cs104/hw1"]]
     {
         let running = class.admin.start(&import);
-        wait::until("part of the course to be imported", TIMEOUT, || (class.admin.run(&probe).code == 0).then_some(()));
+        wait::until_true("part of the course to be imported", || class.admin.run(&probe).code == 0);
         running.kill();
     }
     class.admin.run(&import).ok();
@@ -592,8 +578,7 @@ fn mirroring_updates_materials_but_keeps_local_edits() {
 #[test]
 #[ignore = "slow"]
 fn student_exports_only_their_own_data() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &["--points", "10"]);
+    let class = Class::with_hw1(1, &["--points", "10"]);
     let essay = class.file("essay.txt", "my essay");
     class.student.run(&["submit", "cs101/hw1", &essay]).ok();
     class.student.run(&["thread", "ask", "cs101", "--title", "Part 2?", "--body", "What is meant?"]).ok();

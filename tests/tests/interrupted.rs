@@ -6,8 +6,8 @@ use std::path::PathBuf;
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
-use lectern_tests::cluster::{QUICK_MEMBERSHIP, TIMEOUT};
-use lectern_tests::{Cluster, RunResult, wait};
+use lectern_tests::cluster::QUICK_MEMBERSHIP;
+use lectern_tests::{Cluster, RunResult};
 
 /// The delays between starting a process and killing it, in milliseconds.
 const KILL_DELAYS_MS: [u64; 8] = [0, 5, 15, 30, 60, 120, 250, 500];
@@ -29,22 +29,19 @@ fn run_and_kill(command: &mut Command, after: Duration) -> bool {
 #[test]
 #[ignore = "slow"]
 fn node_killed_repeatedly_while_joining_is_added_once() {
-    let mut cluster = Cluster::bootstrap(1);
-    cluster.extra_config = QUICK_MEMBERSHIP.into();
-    cluster.start_all();
+    let mut cluster = Cluster::bootstrap(1).with_config(QUICK_MEMBERSHIP).started();
     let (node, mut join) = cluster.prepare_join();
     for delay_ms in KILL_DELAYS_MS {
         run_and_kill(&mut join, Duration::from_millis(delay_ms));
     }
     join.stdout(Stdio::piped()).stderr(Stdio::piped());
-    let last = RunResult::new("lectern-server join".into(), join.output().expect("it starts"));
+    let last = RunResult::of(&mut join);
     let joined = last.stdout.contains(&format!("This is now node {node} of cluster"));
     let already_joined = last.stderr.contains(&format!("this directory belongs to node {node} of cluster"));
     assert!(joined || already_joined, "{} {}", last.stdout, last.stderr);
     // Kill the node once more while it is catching up.
     cluster.start_node(node);
-    cluster.kill(node);
-    cluster.start_node(node);
+    cluster.restart(node);
     cluster.await_member(node);
     let members = cluster.members();
     assert_eq!(members["members"].as_array().map(Vec::len), Some(2), "retried joins add only one member: {members}");
@@ -53,7 +50,6 @@ fn node_killed_repeatedly_while_joining_is_added_once() {
 
 /// Waits for a node to exit with code 1, and returns the last line of its log.
 fn await_stop(cluster: &mut Cluster, node: u32) -> String {
-    wait::until(&format!("node {node} to stop"), TIMEOUT, || (!cluster.is_running(node)).then_some(()));
     assert_eq!(cluster.await_exit(node).code(), Some(1), "{}", cluster.log(node));
     cluster.log(node).lines().last().unwrap_or_default().to_owned()
 }
@@ -82,9 +78,7 @@ fn assert_damage_is_reported(cluster: &mut Cluster, node: u32, file: &PathBuf, a
 #[test]
 #[ignore = "slow"]
 fn node_reports_damaged_genesis_or_join_file() {
-    let mut cluster = Cluster::bootstrap(1);
-    cluster.extra_config = QUICK_MEMBERSHIP.into();
-    cluster.start_all();
+    let mut cluster = Cluster::bootstrap(1).with_config(QUICK_MEMBERSHIP).started();
     let joined = cluster.add_node();
     cluster.await_caught_up();
     let file = cluster.data_dir(joined).join("joined.json");

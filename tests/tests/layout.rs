@@ -25,7 +25,7 @@ pub(crate) fn root() -> &'static Path {
 fn packages() -> Vec<Value> {
     let mut cargo = Command::new(env!("CARGO"));
     cargo.args(["metadata", "--no-deps", "--offline", "--format-version=1"]).current_dir(env!("CARGO_MANIFEST_DIR"));
-    let metadata = RunResult::new("cargo metadata".into(), cargo.output().expect("cargo starts")).json();
+    let metadata = RunResult::of(&mut cargo).json();
     metadata["packages"].as_array().expect("a list of packages").clone()
 }
 
@@ -115,7 +115,7 @@ fn long_tests_exist_and_are_ignored() {
         let folders = ["src", "tests"].map(|name| manifest.with_file_name(name));
         grep.args(folders.iter().filter(|folder| folder.exists()));
     }
-    let ignored = RunResult::new("grep".into(), grep.output().expect("grep starts")).ok().stdout;
+    let ignored = RunResult::of(&mut grep).ok().stdout;
 
     for name in include_str!("../long-tests.txt").lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
         let function = name.rsplit("::").next().unwrap_or(name);

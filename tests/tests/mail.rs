@@ -9,17 +9,13 @@ use std::process::Command;
 use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::mail_server::{Email, MailServer};
 use lectern_tests::program::bin;
-use lectern_tests::{Class, Cluster, wait};
+use lectern_tests::{Class, wait};
 
 /// Starts a class whose cluster sends email through `server`, and gives Ada an email address.
 fn class(server: &MailServer) -> Class {
-    let mut cluster = Cluster::bootstrap(3);
-    cluster.extra_config = server.config();
-    let class = Class::with_cluster(cluster);
+    let class = Class::with_config(3, &server.config());
     class.admin.run(&["account", "update", "ada", "--email", "ada@example.org"]).ok();
-    wait::until("the cluster to send mail", TIMEOUT, || {
-        (class.student.run(&["mail", "show"]).json()["sending"] == true).then_some(())
-    });
+    wait::until_true("the cluster to send mail", || class.student.run(&["mail", "show"]).json()["sending"] == true);
     class
 }
 

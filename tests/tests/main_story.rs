@@ -16,11 +16,10 @@ const REAL_PDF: &str = "/usr/share/doc/shared-mime-info/shared-mime-info-spec.pd
 /// Kills the leader twice, and then all nodes at once.
 #[test]
 fn course_workflow_survives_node_crashes() {
-    let mut cluster = Cluster::bootstrap(3).with_slow_uploads();
-    cluster.start_all();
+    let mut cluster = Cluster::bootstrap(3).with_slow_uploads().started();
     let admin = cluster.admin();
     let instructor = cluster.account(&admin, "noether", "Emmy Noether");
-    set_up_the_course(&cluster, &admin, &instructor);
+    set_up_the_course(&admin, &instructor);
     let student = activate_from_the_exported_codes(&cluster, &instructor);
     let reading = publish_a_real_pdf(&instructor, &student);
 
@@ -58,7 +57,7 @@ fn course_workflow_survives_node_crashes() {
 
     // Kill all nodes at once. No data may be lost.
     cluster.await_caught_up();
-    (1..=3).for_each(|node| cluster.kill(node));
+    cluster.kill_all();
     cluster.start_all();
     assert_the_student_sees_the_grade(&student);
     let back = cluster.path("back");
@@ -80,10 +79,8 @@ fn course_workflow_survives_node_crashes() {
     cluster.assert_none_stopped();
 }
 
-fn set_up_the_course(cluster: &Cluster, admin: &Person, instructor: &Person) {
-    admin
-        .run(&["course", "create", "cs101", "--code", "CS 101", "--title", "Invariants", "--instructor", "noether"])
-        .ok();
+fn set_up_the_course(admin: &Person, instructor: &Person) {
+    admin.run_line("course create cs101 --code 'CS 101' --title Invariants --instructor noether").ok();
     instructor.run(&["course", "publish", "cs101"]).ok();
     let users = "user_id,login_id,full_name,email,status\n\
                  s-1,ada,Ada Lovelace,ada@example.org,active\n\
@@ -91,38 +88,15 @@ fn set_up_the_course(cluster: &Cluster, admin: &Person, instructor: &Person) {
     let enrollments = "course_id,user_id,role,section_id,status\n\
                        cs101,s-1,student,,active\n\
                        cs101,s-2,student,,active\n";
-    fs::write(cluster.path("users.csv"), users).expect("the folder is writable");
-    fs::write(cluster.path("enrollments.csv"), enrollments).expect("the folder is writable");
-    let (users, enrollments) = (cluster.path("users.csv"), cluster.path("enrollments.csv"));
-    let import = [
-        "roster",
-        "import",
-        "cs101",
-        "--enrollments",
-        enrollments.to_str().expect("UTF-8"),
-        "--users",
-        users.to_str().expect("UTF-8"),
-    ];
-    let preview = instructor.run(&[&import[..], &["--preview"]].concat()).json();
-    let saved = instructor.run(&import).json();
+    instructor.write("users.csv", users);
+    instructor.write("enrollments.csv", enrollments);
+    let import = "roster import cs101 --enrollments enrollments.csv --users users.csv";
+    let preview = instructor.run_line(&format!("{import} --preview")).json();
+    let saved = instructor.run_line(import).json();
     assert_eq!(preview["rows"], saved["rows"], "the preview equals what is saved");
     assert_eq!(saved["invited"], 2);
     instructor
-        .run(&[
-            "assignment",
-            "create",
-            "cs101/hw1",
-            "--title",
-            "Symmetry",
-            "--points",
-            "100",
-            "--due",
-            "+2d",
-            "--type",
-            "text",
-            "--type",
-            "files",
-        ])
+        .run_line("assignment create cs101/hw1 --title Symmetry --points 100 --due +2d --type text --type files")
         .ok();
 }
 

@@ -8,25 +8,19 @@ const WRITERS: usize = 3;
 
 /// Starts a class with one assignment on a cluster that reacts quickly to membership changes.
 fn class(nodes: u32) -> Class {
-    let mut cluster = Cluster::bootstrap(nodes);
-    cluster.extra_config = QUICK_MEMBERSHIP.into();
-    let class = Class::with_cluster(cluster);
+    let class = Class::with_config(nodes, QUICK_MEMBERSHIP);
     class.assignment("hw1", &[]);
     class
 }
 
 fn await_health(cluster: &Cluster, node: u32) {
-    wait::until(&format!("node {node} to be healthy"), TIMEOUT, || {
-        (cluster.member(node)["health"] == "healthy").then_some(())
-    });
+    wait::until_true(&format!("node {node} to be healthy"), || cluster.member(node)["health"] == "healthy");
 }
 
 /// Kills a node, then waits until it is shown as degraded and the cluster's voters are `voters`.
 fn kill_and_await_demotion(cluster: &mut Cluster, node: u32, voters: &[u32]) {
     cluster.kill(node);
-    wait::until(&format!("node {node} to be shown as degraded"), TIMEOUT, || {
-        (cluster.member(node)["degraded"] == true).then_some(())
-    });
+    wait::until_true(&format!("node {node} to be shown as degraded"), || cluster.member(node)["degraded"] == true);
     cluster.await_voters(voters);
 }
 
@@ -97,7 +91,7 @@ fn node_removal_completes_after_leader_crash() {
     // the vote of the node that is being removed.
     class.cluster.start_node(leader);
     // The removal must complete without the operator repeating the command.
-    wait::until("the node to have left", TIMEOUT, || class.cluster.member(leaving).is_null().then_some(()));
+    wait::until_true("the node to have left", || class.cluster.member(leaving).is_null());
     class.cluster.retire(leaving);
     load.await_more();
     let voters: Vec<u32> = (1..=3).filter(|node| *node != leaving).chain([spare]).collect();
@@ -114,8 +108,7 @@ fn removed_and_wiped_nodes_are_refused() {
     class.cluster.remove_node(added);
     class.cluster.start_node(added);
     let await_stop = |class: &mut Class, node: u32| {
-        wait::until(&format!("node {node} to stop"), TIMEOUT, || (!class.cluster.is_running(node)).then_some(()));
-        class.cluster.kill(node);
+        class.cluster.await_exit(node);
         class.cluster.log(node)
     };
     let log = await_stop(&mut class, added);
@@ -129,16 +122,14 @@ fn removed_and_wiped_nodes_are_refused() {
     class.cluster.wipe(wiped);
     class.cluster.reinit_node(wiped);
     class.cluster.start_node(wiped);
-    wait::until("the others to refuse the wiped node", TIMEOUT, || {
+    wait::until_true("the others to refuse the wiped node", || {
         let log = class.cluster.log(wiped);
-        (log.contains("disk") && log.contains("join")).then_some(())
+        log.contains("disk") && log.contains("join")
     });
     // The wiped node has no vote, so it can't form a majority with the leader.
     let other = (1..=3).find(|node| *node != leader && *node != wiped).expect("three nodes");
     class.cluster.kill(other);
-    wait::until("the leader to have lost its majority", TIMEOUT, || {
-        class.cluster.status()["leader"].is_null().then_some(())
-    });
+    wait::until_true("the leader to have lost its majority", || class.cluster.status()["leader"].is_null());
     class.cluster.start_node(other);
     class.cluster.await_leader();
 }
@@ -154,15 +145,15 @@ fn spare_replaces_offline_voter() {
     // The leader and the spare now form a majority, so writes succeed even with a second node down.
     let other = (1..=3).find(|node| *node != offline && *node != leader).expect("three nodes");
     class.cluster.kill(other);
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "with the spare's vote").ok();
+    class.student.submit_text("cs101/hw1", "with the spare's vote").ok();
     class.cluster.start_node(other);
     // Wait until `other` is healthy again. Otherwise the `offline` node could take over the vote of `other` when
     // `offline` restarts.
     await_health(&class.cluster, other);
     class.cluster.start_node(offline);
-    wait::until("the node to return as a healthy learner", TIMEOUT, || {
+    wait::until_true("the node to return as a healthy learner", || {
         let member = class.cluster.member(offline);
-        (member["standing"] == "learner" && member["health"] == "healthy").then_some(())
+        member["standing"] == "learner" && member["health"] == "healthy"
     });
     class.cluster.await_caught_up();
     class.cluster.assert_none_stopped();
@@ -186,19 +177,17 @@ fn membership_commands_require_an_operator() {
     let last = cluster.run_as_operator(&["remove", "3", "--yes"]).refused(1, "MEMBERSHIP");
     assert!(last["error"]["message"].as_str().is_some_and(|why| why.contains("let another node join first")), "{last}");
 
-    wait::until("leadership to move to another node", TIMEOUT, || {
+    wait::until_true("leadership to move to another node", || {
         let leader = cluster.await_leader();
         let moved = cluster.retry_as_operator(&["transfer-leader", "--yes"]);
         assert_eq!(moved["done"], true, "{moved}");
-        (moved["node"] != leader).then_some(())
+        moved["node"] != leader
     });
     let drained = cluster.await_leader().to_string();
     cluster.retry_as_operator(&["drain", &drained, "--yes"]);
-    wait::until("another leader", TIMEOUT, || (cluster.await_leader().to_string() != drained).then_some(()));
+    wait::until_true("another leader", || cluster.await_leader().to_string() != drained);
     let number: u32 = drained.parse().expect("a number");
-    wait::until("the node to be shown as drained", TIMEOUT, || {
-        (cluster.member(number)["drained"] == true).then_some(())
-    });
+    wait::until_true("the node to be shown as drained", || cluster.member(number)["drained"] == true);
     cluster.run_as_operator(&["transfer-leader", &drained, "--yes"]).refused(1, "MEMBERSHIP");
     cluster.run_as_operator(&["restore", &drained]).ok();
     assert_eq!(cluster.member(number)["drained"], false, "the restore is visible immediately");
@@ -235,9 +224,7 @@ fn newly_elected_leader_can_transfer_leadership() {
 #[test]
 #[ignore = "slow"]
 fn membership_changes_work_over_tls() {
-    let mut cluster = Cluster::bootstrap_with_tls(1);
-    cluster.extra_config = QUICK_MEMBERSHIP.into();
-    cluster.start_all();
+    let mut cluster = Cluster::bootstrap_with_tls(1).with_config(QUICK_MEMBERSHIP).started();
     cluster.monitor().run(&["members", "token", "create"]).refused(1, "NOT_AN_OPERATOR");
     let status = cluster.run_as_operator(&["status"]).json();
     assert_eq!(status["operator"], "ada", "{status}");
@@ -248,9 +235,9 @@ fn membership_changes_work_over_tls() {
     // Operator commands must also work through a node that forwards them to the leader.
     let leader = cluster.await_leader();
     let next = (1..=3).find(|node| *node != leader).expect("three nodes");
-    wait::until("the leadership transfer", TIMEOUT, || {
+    wait::until_true("the leadership transfer", || {
         cluster.retry_as_operator(&["transfer-leader", &next.to_string(), "--yes"]);
-        (cluster.await_leader() == next).then_some(())
+        cluster.await_leader() == next
     });
     let spare = cluster.add_node();
     cluster.remove_node(leader);

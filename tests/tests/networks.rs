@@ -14,16 +14,13 @@ use tokio::runtime::Runtime;
 #[test]
 #[ignore = "long drill"]
 fn voter_that_hears_nobody_is_reported_and_replaced() {
-    let mut cluster = Cluster::bootstrap(3);
-    cluster.extra_config = QUICK_MEMBERSHIP.into();
-    cluster.start_all();
+    let mut cluster = Cluster::bootstrap(3).with_config(QUICK_MEMBERSHIP).started();
     let closed = cluster.peer_address(3).replace(":7601", ":7609");
     for node in [1, 2, 4] {
         cluster.node_config.push((node, format!("[peers]\n3 = {closed:?}\n")));
     }
     for node in [1, 2] {
-        cluster.kill(node);
-        cluster.start_node(node);
+        cluster.restart(node);
     }
     cluster.await_doctor("Node 3 runs, but is cut off");
     cluster.add_node();

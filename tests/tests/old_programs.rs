@@ -11,8 +11,7 @@ use crate::writes::{create_runner, set_checker};
 
 #[test]
 fn old_app_keeps_its_work_for_the_new_one() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &[]);
+    let class = Class::with_hw1(1, &[]);
     let new_app = client(&class.student, &class.cluster.endpoints());
     let options = ClientOptions { user_agent: "lectern-cli/0.7.0".into(), ..new_app.options().clone() };
     let old_app = Client::connect(options).expect("the address is valid");
@@ -39,8 +38,7 @@ fn old_app_keeps_its_work_for_the_new_one() {
 
 #[test]
 fn runner_of_another_format_gets_no_work() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &[]);
+    let class = Class::with_hw1(1, &[]);
     let runtime = Runtime::new().expect("a runtime");
     let connect = |person| client(person, &class.cluster.endpoints());
     let account = create_runner(&class, &runtime, &connect(&class.admin), "robin");

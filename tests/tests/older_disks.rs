@@ -4,20 +4,18 @@ use std::fs;
 use std::process::Command;
 use std::time::{Duration, Instant};
 
-use lectern_tests::cluster::{QUICK_MEMBERSHIP, TIMEOUT};
+use lectern_tests::cluster::QUICK_MEMBERSHIP;
 use lectern_tests::program::server;
-use lectern_tests::{Class, Cluster, wait};
+use lectern_tests::{Class, Cluster};
 
 fn submit(class: &Class) {
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "work").ok();
+    class.student.submit_text("cs101/hw1", "work").ok();
 }
 
 /// Returns a class in which `nodes` are stopped, and have disks from before all submissions. Also returns the number
 /// of submissions.
 fn roll_back(nodes: &[u32]) -> (Class, usize) {
-    let mut cluster = Cluster::bootstrap(3);
-    cluster.extra_config = QUICK_MEMBERSHIP.into();
-    let mut class = Class::with_cluster(cluster);
+    let mut class = Class::with_config(3, QUICK_MEMBERSHIP);
     class.assignment("hw1", &[]);
     class.cluster.await_caught_up();
     for node in nodes {
@@ -44,9 +42,9 @@ fn roll_back(nodes: &[u32]) -> (Class, usize) {
 }
 
 fn await_stop(cluster: &mut Cluster, node: u32) -> Option<i32> {
-    wait::until("the restored node to stop", TIMEOUT, || (!cluster.is_running(node)).then_some(()));
+    let status = cluster.await_exit(node);
     assert!(cluster.log(node).contains("restored from an old copy: it has lost its tail"), "{}", cluster.log(node));
-    cluster.await_exit(node).code()
+    status.code()
 }
 
 #[test]

@@ -9,7 +9,7 @@ use std::process::Command;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-use lectern_tests::cluster::{TIMEOUT, make_file};
+use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::{Class, Cluster, RunResult, wait};
 use lectern_tls::certs::{Authority, ValidityPeriod};
 use lectern_tls::{ClientConfig, OwnCertificate, ProgramTls, Trust};
@@ -39,8 +39,7 @@ fn metric_value(metrics: &str, name: &str) -> f64 {
 
 #[test]
 fn documented_metrics_exist_at_startup() {
-    let mut cluster = Cluster::bootstrap_with_tls(3);
-    cluster.start_all();
+    let cluster = Cluster::bootstrap_with_tls(3).started();
     let metrics = wait::until("cluster time in the metrics", TIMEOUT, || {
         let metrics = cluster.metrics(1);
         let is_populated = ["lectern_cluster_time_seconds", "lectern_feature_level", "process_open_fds"]
@@ -74,8 +73,7 @@ async fn scrape_metrics(port: u16, trust: &Trust, certificate: Option<&OwnCertif
 #[test]
 #[ignore = "slow"]
 fn remote_metrics_require_client_certificate() {
-    let mut cluster = Cluster::bootstrap_with_tls(1);
-    cluster.start_all();
+    let mut cluster = Cluster::bootstrap_with_tls(1).started();
     cluster.terminate(1);
     let port = TcpListener::bind("0.0.0.0:0").and_then(|free| free.local_addr()).expect("a port").port();
     let config = cluster.path("node1.toml");
@@ -91,9 +89,9 @@ fn remote_metrics_require_client_certificate() {
     let trust = Trust::from_file(&cluster.certs_dir().join("ca.pem")).expect("the CA certificate loads");
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
     let read = |certificate: Option<&OwnCertificate>| runtime.block_on(scrape_metrics(port, &trust, certificate));
-    wait::until("the leader in the metrics", TIMEOUT, || {
+    wait::until_true("the leader in the metrics", || {
         let metrics = read(Some(&certificate)).expect("the certificate is accepted");
-        metrics.contains("lectern_raft_leader 1").then_some(())
+        metrics.contains("lectern_raft_leader 1")
     });
     assert!(read(None).is_err());
 }
@@ -124,16 +122,11 @@ fn node_notifies_systemd_on_start_and_stop() {
 #[test]
 #[ignore = "slow"]
 fn single_node_refuses_only_the_corrupt_file() {
-    let mut class = Class::with_nodes(1);
-    class.assignment("hw1", &[]);
-    let essay = class.cluster.path("essay");
-    make_file(&essay, 3 << 20, 5);
-    class.student.run(&["submit", "cs101/hw1", essay.to_str().expect("UTF-8")]).ok();
+    let mut class = Class::with_hw1(1, &[]);
+    class.submit_random_file("essay", 3 << 20, 5);
     // Let the first disk check finish; the next check is due in a week. Then restart the node, so that it flushes its
     // in-memory data to disk.
-    wait::until("the first check", TIMEOUT, || {
-        class.cluster.log(1).contains("a check of the whole disk found no damage").then_some(())
-    });
+    class.cluster.await_log(1, "a check of the whole disk found no damage");
     class.cluster.terminate(1);
     class.cluster.start_all();
     let state = class.cluster.data_dir(1).join("state/initial");
@@ -153,7 +146,7 @@ fn single_node_refuses_only_the_corrupt_file() {
     assert!(refused.code != 0 && format!("{refused:?}").contains("copy of this file is damaged"), "{refused:?}");
     class.cluster.await_doctor("is damaged on the disk");
     assert!(class.cluster.log(1).contains("No other node has a copy: keep the data directory"));
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "more work").ok();
+    class.student.submit_text("cs101/hw1", "more work").ok();
 }
 
 #[test]
@@ -170,7 +163,7 @@ fn metrics_and_doctor_show_how_the_backup_job_went() {
         SystemTime::now().duration_since(UNIX_EPOCH).expect("after 1970").saturating_sub(Duration::from_secs(1));
     let data = class.cluster.data_dir(1);
     lectern_tests::program::server(&[&["backup", "--data", data.to_str().expect("UTF-8")][..], &to].concat()).ok();
-    wait::until("the metrics to show the backup", TIMEOUT, || (finished() > before.as_secs_f64()).then_some(()));
+    wait::until_true("the metrics to show the backup", || finished() > before.as_secs_f64());
 
     // With the disk gone, the repository can't say which node to tell.
     let from = ["--from", &repository, "--passphrase-file", &passphrase, "--data", data.to_str().expect("UTF-8")];
@@ -187,7 +180,7 @@ fn metrics_and_doctor_show_how_the_backup_job_went() {
 
     fs::rename(path_string("unmounted"), &repository).expect("the folder is writable");
     prune().ok();
-    wait::until("the alert to end", TIMEOUT, || (!has_failed()).then_some(()));
+    wait::until_true("the alert to end", || !has_failed());
 }
 
 #[test]

@@ -6,9 +6,11 @@
 use std::time::Duration;
 
 use jiff::{SignedDuration, Timestamp};
-use lectern_tests::terminal::{TIMEOUT, Terminal};
+use lectern_tests::terminal::Terminal;
 use lectern_tests::{Class, Person, wait};
 use serde_json::Value;
+
+use crate::pty_student::{open_empty_draft, submit_and_confirm};
 
 /// The time from setting the due date until it passes. The nodes must be killed within it.
 const UNTIL_DUE: SignedDuration = SignedDuration::from_secs(8);
@@ -18,8 +20,7 @@ const UNTIL_MOVED_DATE: Duration = Duration::from_mins(2);
 #[test]
 #[ignore = "slow"]
 fn outage_at_the_deadline_ends_with_everybody_on_time() {
-    let mut class = Class::with_nodes(3);
-    class.assignment("hw1", &["--points", "10", "--due", "+1d"]);
+    let mut class = Class::with_hw1(3, &["--points", "10", "--due", "+1d"]);
     class.instructor.run(&["course", "edit", "cs101", "--grace-seconds", "0"]).ok();
     let bob = class.another_student("bob");
     let mut instructor = class.instructor.full_screen().size(120, 36).start();
@@ -39,7 +40,7 @@ fn outage_at_the_deadline_ends_with_everybody_on_time() {
     submit_during_outage(&mut bobs_app);
     bobs_app.hang_up();
 
-    wait::until("the due date", TIMEOUT, || (Timestamp::now() > due).then_some(()));
+    wait::until_true("the due date", || Timestamp::now() > due);
     for node in killed {
         class.cluster.start_node(node);
     }
@@ -54,7 +55,7 @@ fn outage_at_the_deadline_ends_with_everybody_on_time() {
 
     extend_from_needs_you(&mut instructor);
     for (username, student) in [("ada", &class.student), ("bob", &bob)] {
-        wait::until("the work to be on time", TIMEOUT, || (state_of(&class, username)["late"] == false).then_some(()));
+        wait::until_true("the work to be on time", || state_of(&class, username)["late"] == false);
         let saved = student.run(&["receipt", "list"]).json();
         let [receipt] = rows(&saved, "receipts") else { panic!("{username} has not one receipt: {saved}") };
         class.instructor.run(&["receipt", "verify", receipt["path"].as_str().expect("a path")]).ok();
@@ -65,10 +66,7 @@ fn outage_at_the_deadline_ends_with_everybody_on_time() {
 fn write_essay(student: &Person) -> Terminal {
     let mut app = student.full_screen().size(140, 30).start();
     app.wait_for("hw1");
-    app.keys("enter");
-    app.wait_for("What to do");
-    app.keys("e");
-    app.wait_for("Write here. Markdown is fine.");
+    open_empty_draft(&mut app);
     app.type_text("Just in time.");
     app.wait_for_all(&["Just in time.", "saved on the server"]);
     app
@@ -76,11 +74,7 @@ fn write_essay(student: &Person) -> Terminal {
 
 fn submit_during_outage(app: &mut Terminal) {
     app.wait_for("Submit as usual.");
-    app.keys("ctrl-s");
-    app.wait_for("Your submission to cs101/hw1");
-    app.keys("ctrl-s");
-    app.wait_for("Submit cs101/hw1?");
-    app.keys("y");
+    submit_and_confirm(app);
     app.wait_for_all(&["It is queued on this machine", "Keep this app open", "The time that counts"]);
     assert!(!app.screen().contains("try again"), "{}", app.screen());
 }

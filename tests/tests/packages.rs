@@ -29,14 +29,14 @@ impl Packages {
         fs::set_permissions(folder.path(), fs::Permissions::from_mode(0o755)).expect("permissions can be set");
         let mut package = script("package");
         package.args(["--test", "--output"]).arg(folder.path().join("packages"));
-        RunResult::new("scripts/package".into(), package.output().expect("the script starts")).ok();
+        RunResult::of(&mut package).ok();
         Self { folder }
     }
 
     fn run(&self, line: &str) -> RunResult {
         let mut bash = Command::new("bash");
         bash.args(["-c", line]).current_dir(self.folder.path()).stdin(Stdio::null());
-        RunResult::new(line.into(), bash.output().expect("bash starts"))
+        RunResult::of(&mut bash)
     }
 }
 
@@ -65,7 +65,7 @@ impl UnprivilegedUser {
         let path = format!("{}:/usr/local/bin:/usr/bin:/bin", self.programs.display());
         command.args(["-c", line]).env_clear().env("PATH", path).env("HOME", self.home.path()).env("LANG", "C.UTF-8");
         command.current_dir(self.home.path()).stdin(Stdio::null());
-        RunResult::new(line.into(), command.output().expect("bash starts"))
+        RunResult::of(&mut command)
     }
 
     /// Starts the demo, submits work as the student, grades it as the instructor, and stops the demo.
@@ -156,8 +156,7 @@ fn installed_demo_runs_without_root() {
     }
     let user = UnprivilegedUser::new(programs);
     user.run_demo_workflow();
-    let refused = user.run("lectern-ssh remove");
-    assert!(refused.code == 1 && refused.stderr.contains("run it as root"), "{refused:?}");
+    user.run("lectern-ssh remove").assert_failed(1, "run it as root");
     for page in ["student-submit", "instructor", "monitor", "server-backup", "tutor-run", "runner-try", "ssh"] {
         let text = packages.run(&format!("gzip -dc anywhere/*/share/man/man1/lectern-{page}.1.gz")).ok().stdout;
         assert!(text.contains(".SH SYNOPSIS"), "{page}: {text}");

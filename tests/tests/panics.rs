@@ -9,7 +9,7 @@ fn class_that_panics_at(text: &str) -> Class {
     cluster.node_env.push((1, "LECTERN_FAULT_PANIC_AT".into(), text.into()));
     let class = Class::with_cluster(cluster);
     class.assignment("hw1", &[]);
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "work").ok();
+    class.student.submit_text("cs101/hw1", "work").ok();
     class
 }
 

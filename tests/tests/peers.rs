@@ -74,8 +74,8 @@ fn count_log_lines(cluster: &Cluster, node: u32, parts: &[&str]) -> usize {
 
 /// Counts the lines in a node's log that contain all of `parts`, and waits until that count exceeds `before`.
 fn await_more_lines(cluster: &Cluster, node: u32, parts: &[&str], before: usize) {
-    wait::until(&format!("a line with {parts:?} in the log of node {node}"), TIMEOUT, || {
-        (count_log_lines(cluster, node, parts) > before).then_some(())
+    wait::until_true(&format!("a line with {parts:?} in the log of node {node}"), || {
+        count_log_lines(cluster, node, parts) > before
     });
 }
 
@@ -215,8 +215,7 @@ fn start_copy(cluster: &Cluster, node: u32, data: &Path, log: &Path) -> Child {
 #[test]
 #[ignore = "slow"]
 fn duplicate_node_process_is_refused() {
-    let mut class = Class::with_nodes(3);
-    class.assignment("hw1", &[]);
+    let mut class = Class::with_hw1(3, &[]);
     class.cluster.kill(3);
     let (data, log) = (class.cluster.path("copy"), class.cluster.path("copy.log"));
     copy(&class.cluster.data_dir(3), &data);
@@ -235,7 +234,7 @@ fn duplicate_node_process_is_refused() {
     }
     // The original node 3 is still a voter, so it forms a majority with node 2.
     class.cluster.kill(1);
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "with the first").ok();
+    class.student.submit_text("cs101/hw1", "with the first").ok();
     class.cluster.assert_none_stopped();
 }
 
@@ -287,9 +286,7 @@ fn silent_connections_do_not_block_peers() {
     // The node must connect long before the silent clients give up.
     assert!(begun.elapsed() < TIMEOUT / 5, "it took {:?}", begun.elapsed());
     cluster.await_caught_up();
-    wait::until("the silent connections to be counted", TIMEOUT, || {
-        (cluster.metric_sum(leader, REFUSED_PEERS_METRIC) > 0).then_some(())
-    });
+    wait::until_true("the silent connections to be counted", || cluster.metric_sum(leader, REFUSED_PEERS_METRIC) > 0);
     let log = cluster.log(leader);
     let logged = log.lines().filter(|line| line.contains("refused a connection") || line.contains("snapshot")).count();
     // The silent clients connect about twenty times a second, but the node must log only about one line a second.

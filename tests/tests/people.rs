@@ -1,7 +1,7 @@
 //! Tests enrollment and accounts: join codes, invitations, roster imports, teams, time zones, passwords, and which
 //! students a TA can see.
 
-use lectern_tests::cluster::{PASSWORD, TIMEOUT};
+use lectern_tests::cluster::PASSWORD;
 use lectern_tests::{Class, Cluster, Person, RunResult, wait};
 use serde_json::Value;
 
@@ -28,8 +28,8 @@ fn guessing_of_join_codes_is_throttled_per_user() {
     // The code is used up, so each further try counts as a guess. The required wait between tries doubles with each
     // guess, so the guesses are eventually throttled even on a slow machine.
     eve.run(&["course", "join", &code]).refused(1, "BAD_CREDENTIALS");
-    wait::until("guesses to be throttled", TIMEOUT, || {
-        eve.run(&["course", "join", &code]).stderr.contains("TOO_MANY_ATTEMPTS").then_some(())
+    wait::until_true("guesses to be throttled", || {
+        eve.run(&["course", "join", &code]).stderr.contains("TOO_MANY_ATTEMPTS")
     });
     let another = class.instructor.run(&["join-code", "create", "cs101"]).json();
     let carl = class.cluster.account(&class.admin, "carl", "carl").with_program("lectern-student");
@@ -43,8 +43,7 @@ fn guessing_of_join_codes_is_throttled_per_user() {
 #[test]
 #[ignore = "slow"]
 fn ta_only_sees_assigned_section() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &["--points", "10"]);
+    let class = Class::with_hw1(1, &["--points", "10"]);
     let bob = class.another_student("bob");
     let tom = class.cluster.account(&class.admin, "tom", "Tom");
     for (student, name) in [(&class.student, "ada"), (&bob, "bob")] {
@@ -96,8 +95,7 @@ fn team_members_share_a_submission_and_a_grade() {
     class.assignment("project", &["--points", "10", "--teams", "labs", "--topic", "loops"]);
     let plan = class.file("plan.txt", "our plan");
     class.student.run(&["submit", "cs101/project", &plan]).ok();
-    let killed = class.cluster.kill_leader();
-    class.cluster.await_leader();
+    let killed = class.cluster.fail_over();
     let shown = bob.run(&["submission", "show", "cs101/project"]).json();
     assert_eq!(shown["files"][0]["name"], "plan.txt", "{shown}");
     bob.run(&["receipt", "save", "cs101/project"]).ok();
@@ -188,14 +186,13 @@ fn multi_course_roster_import_matches_preview() {
 /// Runs a command with the machine's time zone set to UTC, and returns its stdout.
 fn run_in_utc(who: &Person, args: &[&str]) -> String {
     let launch = args.iter().fold(who.full_screen(), |launch, arg| launch.arg(*arg));
-    RunResult::new(args.join(" "), launch.command().output().expect("the program starts")).ok().stdout
+    RunResult::of(&mut launch.command()).ok().stdout
 }
 
 #[test]
 #[ignore = "slow"]
 fn account_time_zone_overrides_machine_time_zone() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &["--due", "2031-05-01T12:00:00Z"]);
+    let class = Class::with_hw1(1, &["--due", "2031-05-01T12:00:00Z"]);
     let show = ["assignment", "show", "cs101/hw1"];
     assert!(run_in_utc(&class.student, &show).contains("2031-05-01 12:00 UTC"));
     class.student.run(&["time-zone", "Mars/Olympus"]).refused(1, "INVALID_ARGUMENT");
@@ -241,15 +238,14 @@ fn activation_and_password_change_are_idempotent() {
 #[test]
 #[ignore = "slow"]
 fn only_operator_can_recover_admin_account() {
-    let mut cluster = Cluster::bootstrap(1);
-    cluster.start_all();
+    let cluster = Cluster::bootstrap(1).started();
     let signed_in = cluster.admin();
     let admin_code_args = ["admin-code", "admin"];
     signed_in.with_program("lectern-monitor").run(&admin_code_args).refused(1, "NOT_AN_OPERATOR");
     let forgetful = cluster.person("lectern-instructor");
-    wait::until("guesses to be throttled", TIMEOUT, || {
+    wait::until_true("guesses to be throttled", || {
         let guess = forgetful.run_with_input(&["sign-in", "admin", "--password-stdin"], "was it this one\n");
-        guess.stderr.contains("TOO_MANY_ATTEMPTS").then_some(())
+        guess.stderr.contains("TOO_MANY_ATTEMPTS")
     });
     let issued = cluster.retry_as_operator(&admin_code_args);
     signed_in.run(&["whoami"]).ok();

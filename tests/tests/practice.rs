@@ -67,8 +67,8 @@ fn mastery_level_is_determined_by_practice_answers() {
 fn tutor_answer_is_withheld_in_review_mode_until_corrected() {
     let tutored = TutoredClass::new(1, answer("The loop never ends [1]."));
     let class = &tutored.class;
-    wait::until("review mode to be enabled", TIMEOUT, || {
-        (class.instructor.run(&["course", "update", "cs101", "--tutor", "review"]).code == 0).then_some(())
+    wait::until_true("review mode to be enabled", || {
+        class.instructor.run(&["course", "update", "cs101", "--tutor", "review"]).code == 0
     });
     let events = tutored.ask("When does a while loop end?");
     let output = events.iter().map(Value::to_string).collect::<String>();
@@ -98,7 +98,7 @@ fn assignment_can_limit_help_from_the_tutor() {
     };
     assert_eq!(level(ask("When does a while loop end?")), "hint");
     let set = |ceiling: &str| class.instructor.run(&["assignment", "update", "cs101/hw1", "--tutor", ceiling]);
-    wait::until("the tutor ceiling to be accepted", TIMEOUT, || (set("off").code == 0).then_some(()));
+    wait::until_true("the tutor ceiling to be accepted", || set("off").code == 0);
     ask("And a for loop?").refused(1, "TUTOR_OFF");
     set("hint").ok();
     let work = class.file("work.txt", "I tried.");
@@ -118,7 +118,7 @@ fn tutor_reads_no_pages_for_a_refused_question() {
     let class = &tutored.class;
     class.assignment("hw1", &["--points", "10", "--due", "+1d"]);
     let off = ["assignment", "update", "cs101/hw1", "--tutor", "off"];
-    wait::until("the tutor ceiling to be accepted", TIMEOUT, || (class.instructor.run(&off).code == 0).then_some(()));
+    wait::until_true("the tutor ceiling to be accepted", || class.instructor.run(&off).code == 0);
     let has_read_pages = || {
         let metrics = class.cluster.metrics(1);
         let mut counters = metrics.lines().filter(|line| line.starts_with("lectern_rpc_requests_total"));

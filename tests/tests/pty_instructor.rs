@@ -10,8 +10,7 @@ const READY: &str = "cs101";
 
 /// Starts a class in which Ada has submitted `hw1`.
 fn class(nodes: u32) -> Class {
-    let class = Class::with_nodes(nodes);
-    class.assignment("hw1", &["--points", "100"]);
+    let class = Class::with_hw1(nodes, &["--points", "100"]);
     let essay = class.file("essay.txt", "Every symmetry has its conserved quantity.\n");
     class.student.run(&["submit", "cs101/hw1", &essay]).ok();
     class
@@ -54,9 +53,7 @@ fn score(class: &Class) -> Option<String> {
 }
 
 fn await_score(class: &Class, wanted: &str) {
-    wait::until(&format!("the score {wanted}"), lectern_tests::terminal::TIMEOUT, || {
-        (score(class).as_deref() == Some(wanted)).then_some(())
-    });
+    wait::until_true(&format!("the score {wanted}"), || score(class).as_deref() == Some(wanted));
 }
 
 #[test]
@@ -78,9 +75,7 @@ fn typed_grade_is_saved() {
     await_score(&class, "87.5");
     terminal.wait_gone("not saved");
     terminal.keys("esc");
-    terminal.keys("q");
-    assert_eq!(terminal.exit(), Exit::code(0));
-    terminal.assert_restored();
+    terminal.quit_with("q");
 }
 
 #[test]

@@ -108,9 +108,7 @@ fn external_editor_receives_all_input() {
     assert!(terminal.is_full_screen());
     terminal.keys("j");
     terminal.wait_for("counted: 2");
-    terminal.keys("q");
-    assert_eq!(terminal.exit(), Exit::code(0));
-    terminal.assert_restored();
+    terminal.quit_with("q");
 }
 
 #[test]
@@ -155,7 +153,5 @@ fn ctrl_c_in_editor_does_not_quit() {
     terminal.wait_for("edited: [`");
     terminal.keys("j");
     terminal.wait_for("counted: 1");
-    terminal.keys("q");
-    assert_eq!(terminal.exit(), Exit::code(0));
-    terminal.assert_restored();
+    terminal.quit_with("q");
 }

@@ -15,8 +15,7 @@ fn launch(cluster: &Cluster) -> Launch {
 
 /// Uses a single-node cluster, because it starts quickly.
 fn subject() -> Subject {
-    let mut cluster = Cluster::bootstrap(1);
-    cluster.start_all();
+    let cluster = Cluster::bootstrap(1).started();
     let launch = launch(&cluster);
     Subject { launch, ready: "Leader: node 1", idle_keys: "space", keep_alive: Box::new(cluster) }
 }
@@ -52,10 +51,9 @@ fn shows_leader_failure_and_new_leader() {
     let mut terminal = start_monitor(&cluster);
     let killed = cluster.kill_leader();
     terminal.wait_for(&format!("Node {killed} (leader) went down."));
-    wait::until("the leader to appear in the headline and the event list", TIMEOUT, || {
+    wait::until_true("the leader to appear in the headline and the event list", || {
         let (next, screen) = (cluster.await_leader(), terminal.screen());
-        (screen.contains(&format!("Leader: node {next}")) && screen.contains(&format!("Node {next} elected")))
-            .then_some(())
+        screen.contains(&format!("Leader: node {next}")) && screen.contains(&format!("Node {next} elected"))
     });
     terminal.wait_for("2 of 3 nodes are up. One more failure stops submissions.");
     cluster.start_node(killed);
@@ -67,9 +65,9 @@ fn shows_leader_failure_and_new_leader() {
 fn history_outlasts_the_restart_of_all_nodes() {
     let mut cluster = Cluster::start();
     let await_events = |cluster: &Cluster, texts: &[&str]| {
-        wait::until(&format!("the history to have {texts:?}"), TIMEOUT, || {
+        wait::until_true(&format!("the history to have {texts:?}"), || {
             let history = cluster.monitor().run_line("history").stdout;
-            texts.iter().all(|text| history.contains(text)).then_some(())
+            texts.iter().all(|text| history.contains(text))
         });
     };
 
@@ -110,7 +108,7 @@ fn only_operators_get_warnings() {
 fn keeps_listing_nodes_during_total_outage() {
     let mut cluster = Cluster::start();
     let mut terminal = start_monitor(&cluster);
-    (1..=3).for_each(|node| cluster.kill(node));
+    cluster.kill_all();
     terminal.wait_for("No node is reachable");
     for node in 1..=3 {
         terminal.wait_for(&cluster.address(node));
@@ -181,9 +179,7 @@ fn bracket_keys_cycle_through_node_screens() {
     terminal.wait_for("cluster / node 3");
     terminal.keys("esc");
     terminal.wait_gone("Seen by other nodes");
-    terminal.keys("q");
-    assert_eq!(terminal.exit(), Exit::code(0));
-    terminal.assert_restored();
+    terminal.quit_with("q");
 }
 
 #[test]
@@ -192,8 +188,7 @@ fn paused_screen_catches_up_on_resume() {
     let mut cluster = Cluster::start();
     let mut terminal = start_monitor(&cluster);
     pause_when_healthy(&mut terminal);
-    let killed = cluster.kill_leader();
-    cluster.await_leader();
+    let killed = cluster.fail_over();
     let screen = terminal.screen();
     assert!(screen.contains(HEALTHY), "{screen}");
     terminal.wait_quiet(Duration::from_secs(1));

@@ -3,8 +3,10 @@
 
 use lectern_tests::Class;
 use lectern_tests::cluster::{Cluster, make_file};
-use lectern_tests::terminal::{Exit, TIMEOUT, Terminal};
+use lectern_tests::terminal::Terminal;
 use lectern_tests::wait;
+
+use crate::pty_student::{open_empty_draft, submit_and_confirm};
 
 /// The size of the submitted file. The file is large enough that the test has time to kill the leader during the
 /// upload.
@@ -28,19 +30,14 @@ fn draft_upload_and_grade_survive_leader_crashes() {
     grade_during_failover(&mut class, &mut student, &mut instructor);
 
     for terminal in [&mut student, &mut instructor] {
-        terminal.keys("ctrl-c");
-        assert_eq!(terminal.exit(), Exit::code(0));
-        terminal.assert_restored();
+        terminal.quit_with("ctrl-c");
     }
     assert_eq!(class.attempts(&class.student, "cs101/hw1"), 1);
     class.cluster.assert_none_stopped();
 }
 
 fn write_draft_during_failover(class: &mut Class, student: &mut Terminal) {
-    student.keys("enter");
-    student.wait_for("What to do");
-    student.keys("e");
-    student.wait_for("Write here. Markdown is fine.");
+    open_empty_draft(student);
     student.type_text("Every symmetry ");
     student.wait_for_all(&["Every symmetry", "✓ saved on the server"]);
     let killed = class.cluster.kill_leader();
@@ -59,11 +56,7 @@ fn upload_during_failover(class: &mut Class, student: &mut Terminal, instructor:
     student.keys("/");
     student.type_text("measure");
     student.keys("enter");
-    student.keys("ctrl-s");
-    student.wait_for("Your submission to cs101/hw1");
-    student.keys("ctrl-s");
-    student.wait_for("Submit cs101/hw1?");
-    student.keys("y");
+    submit_and_confirm(student);
     student.wait_for("Uploading");
     let killed = class.cluster.kill_leader();
     student.wait_for("Submitted cs101/hw1");
@@ -84,9 +77,9 @@ fn grade_during_failover(class: &mut Class, student: &mut Terminal, instructor: 
     instructor.type_text("87.5");
     let killed = class.cluster.kill_leader();
     instructor.keys("ctrl-s");
-    wait::until("the grade to be saved", TIMEOUT, || {
+    wait::until_true("the grade to be saved", || {
         let listed = class.instructor.run(&["submission", "list", "cs101/hw1"]).json();
-        (listed["submissions"][0]["grade"]["score"] == "87.5").then_some(())
+        listed["submissions"][0]["grade"]["score"] == "87.5"
     });
     class.cluster.start_node(killed);
     class.instructor.run(&["grade", "post", "cs101/hw1"]).ok();

@@ -16,9 +16,7 @@ const READY: &str = "hw1";
 const SAVED: &str = "✓ saved on the server";
 
 fn class(nodes: u32) -> Class {
-    let class = Class::with_nodes(nodes);
-    class.assignment("hw1", &["--points", "100"]);
-    class
+    Class::with_hw1(nodes, &["--points", "100"])
 }
 
 fn launch(class: &Class) -> Launch {
@@ -43,7 +41,20 @@ fn open_draft(terminal: &mut Terminal) {
     terminal.keys("enter");
     terminal.wait_for("What to do");
     terminal.keys("e");
+}
+
+pub fn open_empty_draft(terminal: &mut Terminal) {
+    open_draft(terminal);
     terminal.wait_for("Write here. Markdown is fine.");
+}
+
+/// Submits the open draft or the chosen files to `cs101/hw1`.
+pub fn submit_and_confirm(terminal: &mut Terminal) {
+    terminal.keys("ctrl-s");
+    terminal.wait_for("Your submission to cs101/hw1");
+    terminal.keys("ctrl-s");
+    terminal.wait_for("Submit cs101/hw1?");
+    terminal.keys("y");
 }
 
 /// Starts the program and opens the draft in an external editor. The editor runs `script` with the draft's file as
@@ -52,7 +63,7 @@ fn open_external_editor(class: &Class, script: &str) -> Terminal {
     let path = class.file("editor", format!("#!/bin/sh\n{script}\n"));
     fs::set_permissions(&path, fs::Permissions::from_mode(0o755)).expect("permissions can be set");
     let mut terminal = start(&launch(class).env("EDITOR", path));
-    open_draft(&mut terminal);
+    open_empty_draft(&mut terminal);
     // Ctrl-E is refused while the local draft is loading. The server's draft loads after the local draft, so wait until
     // the status of the server's draft is shown.
     terminal.wait_for("no draft on the server yet");
@@ -87,7 +98,7 @@ fn dashboard_shows_failover_and_lost_majority() {
 fn draft_survives_leader_crash() {
     let mut class = class(3);
     let mut terminal = start(&launch(&class));
-    open_draft(&mut terminal);
+    open_empty_draft(&mut terminal);
     terminal.type_text("Every symmetry ");
     terminal.wait_for_all(&["Every symmetry", SAVED]);
     let killed = class.cluster.kill_leader();
@@ -98,9 +109,7 @@ fn draft_survives_leader_crash() {
     terminal.wait_for_all(&["Every symmetry has its conserved quantity.", SAVED]);
     assert_eq!(server_draft(&class), "Every symmetry has its conserved quantity.");
     class.cluster.start_node(killed);
-    terminal.keys("esc q");
-    assert_eq!(terminal.exit(), Exit::code(0));
-    terminal.assert_restored();
+    terminal.quit_with("esc q");
 }
 
 #[test]
@@ -108,7 +117,7 @@ fn draft_survives_leader_crash() {
 fn draft_survives_program_and_cluster_crash() {
     let mut class = class(1);
     let mut terminal = start(&launch(&class));
-    open_draft(&mut terminal);
+    open_empty_draft(&mut terminal);
     terminal.wait_for("no draft on the server yet");
     class.cluster.kill(1);
     terminal.type_text("Written while nobody answers.");
@@ -117,9 +126,7 @@ fn draft_survives_program_and_cluster_crash() {
     assert_eq!(terminal.exit().signal.as_deref(), Some("Killed"));
     class.cluster.start_all();
     let mut terminal = start(&launch(&class));
-    terminal.keys("enter");
-    terminal.wait_for("What to do");
-    terminal.keys("e");
+    open_draft(&mut terminal);
     terminal.wait_for_all(&["Written while nobody answers.", SAVED]);
     assert_eq!(server_draft(&class), "Written while nobody answers.");
 }
@@ -161,7 +168,7 @@ fn home_screen_and_drafts_work_offline() {
 fn local_draft_is_replaced_by_a_newer_draft_on_the_server() {
     let class = class(1);
     let mut terminal = start(&launch(&class));
-    open_draft(&mut terminal);
+    open_empty_draft(&mut terminal);
     terminal.wait_for("no draft on the server yet");
     terminal.type_text("Half of it.");
     terminal.keys("esc esc");
@@ -171,9 +178,7 @@ fn local_draft_is_replaced_by_a_newer_draft_on_the_server() {
     let whole = class.file("whole.md", "All of it.");
     class.student.run(&["draft", "save", "cs101/hw1", &whole]).ok();
     let mut terminal = start(&launch(&class));
-    terminal.keys("enter");
-    terminal.wait_for("What to do");
-    terminal.keys("e");
+    open_draft(&mut terminal);
     terminal.wait_for_all(&["All of it.", SAVED]);
 }
 
@@ -183,7 +188,7 @@ fn multiline_paste_is_inserted_as_text() {
     let class = class(1);
     let mut terminal = start(&launch(&class));
     terminal.paste("q q q");
-    open_draft(&mut terminal);
+    open_empty_draft(&mut terminal);
     terminal.paste("first q\nsecond :\nthird ?");
     terminal.wait_for_all(&["third ?", SAVED]);
     assert_eq!(server_draft(&class), "first q\nsecond :\nthird ?");
@@ -209,9 +214,7 @@ fn text_in_external_editor_survives_a_hangup() {
     terminal.signal(Signal::HUP);
     assert_eq!(terminal.exit(), Exit::code(129));
     let mut terminal = start(&launch(&class));
-    terminal.keys("enter");
-    terminal.wait_for("What to do");
-    terminal.keys("e");
+    open_draft(&mut terminal);
     terminal.wait_for("Saved in the editor.");
 }
 
@@ -219,13 +222,9 @@ fn text_in_external_editor_survives_a_hangup() {
 fn submits_text_once_after_confirmation() {
     let class = class(1);
     let mut terminal = start(&launch(&class));
-    open_draft(&mut terminal);
+    open_empty_draft(&mut terminal);
     terminal.type_text("Quod erat demonstrandum.");
-    terminal.keys("ctrl-s");
-    terminal.wait_for("Your submission to cs101/hw1");
-    terminal.keys("ctrl-s");
-    terminal.wait_for("Submit cs101/hw1?");
-    terminal.keys("y");
+    submit_and_confirm(&mut terminal);
     terminal.wait_for("Submitted cs101/hw1");
     assert_eq!(class.attempts(&class.student, "cs101/hw1"), 1);
 }
@@ -237,9 +236,7 @@ fn shows_sign_in_form_when_signed_out() {
     let mut terminal = class.cluster.person("lectern-student").full_screen().start();
     terminal.wait_until("a place for the password", |screen| screen.to_lowercase().contains("password"));
     // Press Esc to leave the form first, or `q` would be typed into it.
-    terminal.keys("esc q");
-    assert_eq!(terminal.exit(), Exit::code(0));
-    terminal.assert_restored();
+    terminal.quit_with("esc q");
 }
 
 #[test]
@@ -247,7 +244,7 @@ fn shows_sign_in_form_when_signed_out() {
 fn offline_submission_is_sent_on_next_start() {
     let mut class = class(1);
     let mut terminal = start(&launch(&class));
-    open_draft(&mut terminal);
+    open_empty_draft(&mut terminal);
     terminal.type_text("Written on a train.");
     terminal.wait_for_all(&["Written on a train.", SAVED]);
     class.cluster.kill(1);

@@ -9,8 +9,7 @@ use std::io::Write as _;
 use std::os::unix::fs::PermissionsExt as _;
 
 use lectern_test_kit::fake_ollama::answer;
-use lectern_tests::cluster::TIMEOUT;
-use lectern_tests::terminal::{Exit, Terminal};
+use lectern_tests::terminal::Terminal;
 use lectern_tests::tutored::TutoredClass;
 use lectern_tests::wait;
 
@@ -44,8 +43,8 @@ fn add_practice_questions(tutored: &TutoredClass) {
     let class = &tutored.class;
     let file = class.file("bank.toml", (1..=QUESTION_COUNT).map(item).collect::<String>());
     class.instructor.run(&["item", "add", "cs101", &file]).ok();
-    wait::until("the items to be released", TIMEOUT, || {
-        (class.instructor.run(&["item", "release", "cs101", "--topic", "loops"]).code == 0).then_some(())
+    wait::until_true("the items to be released", || {
+        class.instructor.run(&["item", "release", "cs101", "--topic", "loops"]).code == 0
     });
 }
 
@@ -181,8 +180,6 @@ fn instructor_corrects_and_publishes_tutor_answer() {
     ask_similar_question(&mut student, &mut screenshots);
 
     for terminal in [&mut student, &mut instructor] {
-        terminal.keys("ctrl-c");
-        assert_eq!(terminal.exit(), Exit::code(0));
-        terminal.assert_restored();
+        terminal.quit_with("ctrl-c");
     }
 }

@@ -21,7 +21,7 @@ fn python_example_lists_courses() {
     let mut protoc = Command::new("bash");
     protoc.current_dir(&root).env("OUT", folder.path());
     protoc.args(["-c", "protoc --proto_path=proto --python_out=\"$OUT\" proto/lectern/v1/*.proto"]);
-    RunResult::new("protoc".into(), protoc.output().expect("bash starts")).ok();
+    RunResult::of(&mut protoc).ok();
 
     let class = Class::with_cluster(Cluster::bootstrap(1));
     let mut client = Command::new("python3");
@@ -31,7 +31,7 @@ fn python_example_lists_courses() {
     if let Some(packages) = std::env::var_os("LECTERN_TEST_PYTHON_PACKAGES") {
         client.env("PYTHONPATH", packages);
     }
-    let ran = RunResult::new("courses.py".into(), client.output().expect("python3 starts"));
+    let ran = RunResult::of(&mut client);
     assert!(!ran.stderr.contains("No module named 'grpc'"), "run `pip install grpcio protobuf` first, or scripts/test");
     assert_eq!(ran.ok().stdout, "cs101 Invariants\n");
 }

@@ -82,8 +82,7 @@ fn timed_quiz_survives_leader_failure() {
     assert_eq!((&started["attempt"], &started["resumed"]), (&1.into(), &false.into()));
     answer(&class, "1", "2");
     answer(&class, "2", "3.141");
-    let killed = class.cluster.kill_leader();
-    class.cluster.await_leader();
+    let killed = class.cluster.fail_over();
     // The attempt resumes with all saved answers.
     let again = class.student.run(&["quiz", "start", "cs101/quiz1"]).json();
     assert_eq!(again["resumed"], true, "{again}");
@@ -213,9 +212,7 @@ fn access_code_guesses_are_throttled() {
     let guess = |code: &str| class.student.run(&["quiz", "start", "cs101/quiz1", "--code", code]);
     guess("0000").refused(1, "WRONG_ACCESS_CODE");
     // The required wait doubles after each wrong guess, so the guesses are eventually throttled even on a slow machine.
-    wait::until("guesses to be throttled", TIMEOUT, || {
-        guess("1111").stderr.contains("TOO_MANY_ATTEMPTS").then_some(())
-    });
+    wait::until_true("guesses to be throttled", || guess("1111").stderr.contains("TOO_MANY_ATTEMPTS"));
     bob.run(&["quiz", "start", "cs101/quiz1", "--code", "4711"]).ok();
 }
 
@@ -244,14 +241,14 @@ fn access_code_guesses_are_counted_across_nodes() {
     // Each student gets five guesses before being throttled. A sixth guess is also allowed if it arrives a second after
     // the fifth, or if it reaches a newly elected leader. In those cases, retry with a new student.
     let mut students = 0;
-    wait::until("the sixth guess to be throttled on another node", TIMEOUT, || {
+    wait::until_true("the sixth guess to be throttled on another node", || {
         students += 1;
         let student = class.another_student(&format!("guesser{students}"));
         let authorization = format!("Bearer {}", student.token("guesses"));
         let leader = class.cluster.await_leader();
         let [follower, leader] = [leader % 3 + 1, leader].map(|node| class.cluster.address(node));
         let not_throttled = (0..5).all(|_| guess(&authorization, follower.clone()) == Code::PermissionDenied);
-        (not_throttled && guess(&authorization, leader) == Code::ResourceExhausted).then_some(())
+        not_throttled && guess(&authorization, leader) == Code::ResourceExhausted
     });
 }
 

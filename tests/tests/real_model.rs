@@ -4,9 +4,9 @@
 //! by default `qwen2.5-coder:0.5b`. The test checks how Lectern handles the answers and ignores their content.
 
 use std::io::{BufRead as _, BufReader, Lines};
-use std::process::{Child, ChildStdout};
+use std::process::ChildStdout;
 
-use lectern_tests::cluster::TIMEOUT;
+use lectern_tests::program::ChildGuard;
 use lectern_tests::proxy::Proxy;
 use lectern_tests::tutored::{TutorConfig, TutoredClass, thread};
 use lectern_tests::{Class, Person, wait};
@@ -26,15 +26,16 @@ fn model() -> (String, String) {
 
 /// A running `ask --tutor` command and the JSON events that it prints.
 struct AskProcess {
-    program: Child,
+    /// Kills the program on drop, like a student who leaves without waiting for the answer.
+    _program: ChildGuard,
     events: Lines<BufReader<ChildStdout>>,
 }
 
 impl AskProcess {
     fn start(student: &Person, question: &str) -> Self {
-        let mut program = student.command(&["ask", "cs101", question, "--tutor"]).spawn().expect("it starts");
-        let events = BufReader::new(program.stdout.take().expect("standard output is piped")).lines();
-        Self { program, events }
+        let mut program = ChildGuard::spawn(&mut student.command(&["ask", "cs101", question, "--tutor"]));
+        let events = BufReader::new(program.0.stdout.take().expect("standard output is piped")).lines();
+        Self { _program: program, events }
     }
 
     /// Waits for the next event of the given kind and returns it, skipping other events.
@@ -47,15 +48,6 @@ impl AskProcess {
             }
         }
         panic!("it ended without `{kind}`, after {last}");
-    }
-}
-
-impl Drop for AskProcess {
-    /// Kills the program, like a student who leaves without waiting for the answer.
-    fn drop(&mut self) {
-        // Ignore errors, since the program may have exited already.
-        let _ = self.program.kill();
-        let _ = self.program.wait();
     }
 }
 
@@ -94,8 +86,8 @@ fn tutor_works_with_real_model() {
     assert_eq!(waiting.next("waiting")["before"], 1);
     drop(leaving);
     assert_cites_notes(&waiting.next("done"));
-    wait::until("the model request to be cancelled", TIMEOUT, || {
-        tutored.tutor.has_metric_line("lectern_tutor_model_requests_total{end=\"cancelled\"} 1").then_some(())
+    wait::until_true("the model request to be cancelled", || {
+        tutored.tutor.has_metric_line("lectern_tutor_model_requests_total{end=\"cancelled\"} 1")
     });
     assert_eq!(thread(ada, 2)["messages"].as_array().map(Vec::len), Some(1), "no answer is posted after a disconnect");
 

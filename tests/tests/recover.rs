@@ -12,25 +12,18 @@ use tokio::runtime::Runtime;
 #[test]
 #[ignore = "slow"]
 fn recovers_cluster_from_one_survivor() {
-    let mut cluster = Cluster::bootstrap(3);
-    cluster.extra_config = QUICK_MEMBERSHIP.into();
-    let mut class = Class::with_cluster(cluster);
+    let mut class = Class::with_config(3, QUICK_MEMBERSHIP);
     class.assignment("hw1", &[]);
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "before the fire").ok();
+    class.student.submit_text("cs101/hw1", "before the fire").ok();
     class.cluster.await_caught_up();
-    (1..=3).for_each(|node| class.cluster.kill(node));
+    class.cluster.kill_all();
     class.cluster.wipe(1);
     class.cluster.retire(1);
 
     let data = class.cluster.data_dir(2);
     let recover = ["recover", "--data", data.to_str().expect("UTF-8")];
     let unconfirmed = server(&recover);
-    assert!(
-        unconfirmed.code == 2 && unconfirmed.stderr.contains("nothing was changed"),
-        "{}: {}",
-        unconfirmed.code,
-        unconfirmed.stderr
-    );
+    unconfirmed.assert_failed(2, "nothing was changed");
     for expected in ["Recover node 2 only if", "The others (1, 3) are given up"] {
         assert!(unconfirmed.stdout.contains(expected), "`{expected}` is missing: {}", unconfirmed.stdout);
     }
@@ -38,7 +31,7 @@ fn recovers_cluster_from_one_survivor() {
     assert!(done.stdout.contains("Node 2 is now the whole cluster"), "{}", done.stdout);
     class.cluster.start_node(2);
     let via_survivor = class.student.via(&class.cluster.address(2));
-    via_survivor.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "after it").ok();
+    via_survivor.submit_text("cs101/hw1", "after it").ok();
     assert_eq!(class.attempts(&via_survivor, "cs101/hw1"), 2);
 
     // A client program that stayed open during the recovery may have seen changes that the survivor lacks. That program
@@ -52,7 +45,6 @@ fn recovers_cluster_from_one_survivor() {
 
     // Node 3's data is unchanged, so it still considers itself a member of the old three-node cluster.
     class.cluster.start_node(3);
-    wait::until("the node that was left behind to stop", TIMEOUT, || (!class.cluster.is_running(3)).then_some(()));
     assert!(!class.cluster.await_exit(3).success());
     let log = class.cluster.log(3);
     for expected in ["the cluster was recovered without this node", "let it join again under a new number"] {
@@ -77,8 +69,8 @@ fn recovered_node_yields_to_live_majority() {
     let data = cluster.data_dir(3);
     let recover = ["recover", "--yes", "--data", data.to_str().expect("UTF-8")];
 
-    wait::until("the preview to warn", TIMEOUT, || {
-        server(&["recover", "--data", recover[3]]).stderr.contains("is still running").then_some(())
+    wait::until_true("the preview to warn", || {
+        server(&["recover", "--data", recover[3]]).stderr.contains("is still running")
     });
     server(&recover).ok();
     cluster.start_node(3);

@@ -10,8 +10,7 @@ const NOT_SUBMITTED: i32 = 5;
 #[test]
 #[ignore = "slow"]
 fn student_cannot_run_staff_commands() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &[]);
+    let class = Class::with_hw1(1, &[]);
     let as_staff = class.student.with_program("lectern-instructor");
     as_staff.run(&["grade", "set", "cs101/hw1", "ada", "100"]).refused(REFUSED, "WRONG_ROLE");
     as_staff.run(&["assignment", "create", "cs101/hw2", "--title", "Mine"]).refused(REFUSED, "WRONG_ROLE");
@@ -25,11 +24,10 @@ fn student_cannot_run_staff_commands() {
 #[test]
 #[ignore = "slow"]
 fn removed_student_cannot_submit() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &[]);
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "first").ok();
+    let class = Class::with_hw1(1, &[]);
+    class.student.submit_text("cs101/hw1", "first").ok();
     class.instructor.run(&["roster", "remove", "cs101", "ada"]).ok();
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "second").refused(REFUSED, "NOT_FOUND");
+    class.student.submit_text("cs101/hw1", "second").refused(REFUSED, "NOT_FOUND");
     let listed = class.instructor.run(&["submission", "list", "cs101/hw1", "ada"]).json();
     assert_eq!(listed["attempts"].as_array().map(Vec::len), Some(1), "the earlier attempt is kept: {listed}");
 }
@@ -38,7 +36,7 @@ fn removed_student_cannot_submit() {
 fn submission_after_closing_becomes_late_work_request() {
     let class = Class::shared();
     class.assignment("closed", &["--due", "2026-01-01 12:00", "--lock", "2026-01-02 12:00"]);
-    let ran = class.student.run_with_input(&["submit", "cs101/closed", "--text", "-"], "late, but here");
+    let ran = class.student.submit_text("cs101/closed", "late, but here");
     let output: Value = serde_json::from_str(&ran.stdout).expect("the late work request is printed as JSON");
     ran.refused(NOT_SUBMITTED, "PAST_LOCK_DATE");
     assert!(output["submission"].is_null(), "{output}");
@@ -55,11 +53,8 @@ fn submission_after_closing_becomes_late_work_request() {
 fn refuses_attempts_over_limit() {
     let class = Class::shared();
     class.assignment("one-attempt", &["--attempts", "1"]);
-    class.student.run_with_input(&["submit", "cs101/one-attempt", "--text", "-"], "first").ok();
-    class
-        .student
-        .run_with_input(&["submit", "cs101/one-attempt", "--text", "-"], "second")
-        .refused(REFUSED, "NO_ATTEMPTS_LEFT");
+    class.student.submit_text("cs101/one-attempt", "first").ok();
+    class.student.submit_text("cs101/one-attempt", "second").refused(REFUSED, "NO_ATTEMPTS_LEFT");
     assert_eq!(class.attempts(&class.student, "cs101/one-attempt"), 1);
 }
 
@@ -67,10 +62,7 @@ fn refuses_attempts_over_limit() {
 fn refuses_work_before_assignment_opens() {
     let class = Class::shared();
     class.assignment("not-open", &["--unlock", "+1d"]);
-    class
-        .student
-        .run_with_input(&["submit", "cs101/not-open", "--text", "-"], "early")
-        .refused(REFUSED, "NOT_UNLOCKED");
+    class.student.submit_text("cs101/not-open", "early").refused(REFUSED, "NOT_UNLOCKED");
 }
 
 #[test]
@@ -80,10 +72,7 @@ fn refuses_wrong_submission_type_or_file_extension() {
         .instructor
         .run(&["assignment", "create", "cs101/python-only", "--title", "Files", "--type", "files", "--extension", "py"])
         .ok();
-    class
-        .student
-        .run_with_input(&["submit", "cs101/python-only", "--text", "-"], "text")
-        .refused(REFUSED, "WRONG_TYPE");
+    class.student.submit_text("cs101/python-only", "text").refused(REFUSED, "WRONG_TYPE");
     let wrong = class.file("python-only/essay.txt", "words");
     class.student.run(&["submit", "cs101/python-only", &wrong]).refused(REFUSED, "WRONG_TYPE");
     let right = class.file("python-only/program.py", "print('hello')\n");
@@ -103,8 +92,7 @@ fn refuses_oversized_file_before_upload() {
 #[test]
 #[ignore = "slow"]
 fn refuses_files_over_student_quota() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &[]);
+    let class = Class::with_hw1(1, &[]);
     class.instructor.run(&["course", "update", "cs101", "--student-quota-bytes", "5000"]).ok();
     let first = class.file("first.bin", vec![1; 3000]);
     class.student.run(&["submit", "cs101/hw1", &first]).ok();
@@ -116,14 +104,10 @@ fn refuses_files_over_student_quota() {
 #[test]
 #[ignore = "slow"]
 fn text_counts_toward_quota() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &[]);
+    let class = Class::with_hw1(1, &[]);
     class.instructor.run(&["course", "update", "cs101", "--student-quota-bytes", "20"]).ok();
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "twelve bytes").ok();
-    class
-        .student
-        .run_with_input(&["submit", "cs101/hw1", "--text", "-"], "twelve bytes")
-        .refused(REFUSED, "QUOTA_EXCEEDED");
+    class.student.submit_text("cs101/hw1", "twelve bytes").ok();
+    class.student.submit_text("cs101/hw1", "twelve bytes").refused(REFUSED, "QUOTA_EXCEEDED");
     assert_eq!(class.attempts(&class.student, "cs101/hw1"), 1);
 }
 
@@ -131,18 +115,14 @@ fn text_counts_toward_quota() {
 fn overlong_text_is_refused() {
     let class = Class::shared();
     class.assignment("short-text", &["--max-text-bytes", "10"]);
-    class
-        .student
-        .run_with_input(&["submit", "cs101/short-text", "--text", "-"], "eleven chars")
-        .refused(REFUSED, "TOO_LONG");
-    class.student.run_with_input(&["submit", "cs101/short-text", "--text", "-"], "ten chars!").ok();
+    class.student.submit_text("cs101/short-text", "eleven chars").refused(REFUSED, "TOO_LONG");
+    class.student.submit_text("cs101/short-text", "ten chars!").ok();
 }
 
 #[test]
 #[ignore = "slow"]
 fn refuses_binary_data_as_text() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &[]);
+    let class = Class::with_hw1(1, &[]);
     let broken = class.file("broken.txt", b"fine so far \0\xff");
     let ran = class.student.run(&["submit", "cs101/hw1", "--text", &broken]);
     assert_eq!(ran.code, 1, "{}", ran.stderr);
@@ -205,7 +185,7 @@ fn roster_import_reports_bad_rows() {
 fn grader_cannot_overwrite_changes_of_another_grader() {
     let class = Class::shared();
     class.assignment("two-graders", &[]);
-    class.student.run_with_input(&["submit", "cs101/two-graders", "--text", "-"], "work").ok();
+    class.student.submit_text("cs101/two-graders", "work").ok();
     class.instructor.run(&["grade", "set", "cs101/two-graders", "ada", "80", "--base", "0"]).ok();
     class
         .admin
@@ -220,10 +200,10 @@ fn grader_cannot_overwrite_changes_of_another_grader() {
 fn grade_must_specify_attempt() {
     let class = Class::shared();
     class.assignment("two-attempts", &[]);
-    class.student.run_with_input(&["submit", "cs101/two-attempts", "--text", "-"], "first").ok();
+    class.student.submit_text("cs101/two-attempts", "first").ok();
     let grade = ["grade", "set", "cs101/two-attempts", "ada", "80"];
     class.instructor.run(&[&grade[..], &["--attempt", "0"]].concat()).refused(REFUSED, "ATTEMPT_REQUIRED");
-    class.student.run_with_input(&["submit", "cs101/two-attempts", "--text", "-"], "second").ok();
+    class.student.submit_text("cs101/two-attempts", "second").ok();
     let ambiguous = class.instructor.run(&grade);
     assert_eq!(ambiguous.code, 2, "{}", ambiguous.stderr);
     let graded = class.instructor.run(&[&grade[..], &["--attempt", "1"]].concat()).json();

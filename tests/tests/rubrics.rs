@@ -19,8 +19,7 @@ level = [{ title = "Names", points = "1" }, { title = "Twice", points = "2" }]
 
 /// Starts a class where `cs101/hw1` has a rubric and a submission from Ada.
 fn class_with_rubric(nodes: u32) -> Class {
-    let class = Class::with_nodes(nodes);
-    class.assignment("hw1", &[]);
+    let class = Class::with_hw1(nodes, &[]);
     let file = class.file("rubric.toml", RUBRIC);
     let set = class.instructor.run(&["rubric", "set", "cs101/hw1", &file]).json();
     assert_eq!((&set["rubric"]["points_possible"], &set["changed"]), (&"10".into(), &0.into()), "{set}");

@@ -10,7 +10,7 @@ fn graded_class() -> Class {
     let class = Class::with_nodes(1);
     let due = (jiff::Timestamp::now() - jiff::SignedDuration::from_hours(3)).strftime("%FT%TZ").to_string();
     class.assignment("hw1", &["--due", &due, "--post-at-once", "true"]);
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "my work").ok();
+    class.student.submit_text("cs101/hw1", "my work").ok();
     class.instructor.run_line("grade set cs101/hw1 ada 90").ok();
     class
 }

@@ -17,7 +17,7 @@ fn script(name: &str, args: &[&str]) -> RunResult {
     let mut command = lectern_tests::program::script(name);
     // Simulate a user whose environment is set up for another cluster.
     command.args(args).envs([("LECTERN_TOKEN", "lct_of_another_cluster"), ("LECTERN_OPERATOR", "ada")]);
-    RunResult::new(format!("scripts/{name} {}", args.join(" ")), command.output().expect("the script starts"))
+    RunResult::of(&mut command)
 }
 
 fn script_path(name: &str) -> PathBuf {
@@ -72,7 +72,7 @@ fn leave_out_classmates(demo: &Path) {
 fn assert_shell_is_signed_in(demo: &Path) {
     let line = "source ~/env; lectern-student whoami; lectern-instructor whoami; act admin lectern-instructor whoami";
     let bash = Launch::new(Path::new("bash"), demo).arg("-ec").arg(line).env("LECTERN_TOKEN", "for another server");
-    let said = RunResult::new(line.into(), bash.command().output().expect("bash starts")).ok().stdout;
+    let said = RunResult::of(&mut bash.command()).ok().stdout;
 
     for username in ["(zoe.adelwart)", "(marguerite.lindqvistosei)", "(admin)"] {
         assert!(said.contains(username), "{said}");
@@ -83,7 +83,7 @@ fn assert_shell_is_signed_in(demo: &Path) {
 fn assert_shell_has_the_demos_doctor(demo: &Path) {
     let line = "source ~/env; lectern-monitor doctor";
     let bash = Launch::new(Path::new("bash"), demo).arg("-ec").arg(line);
-    let said = RunResult::new(line.into(), bash.command().output().expect("bash starts")).stdout;
+    let said = RunResult::of(&mut bash.command()).stdout;
 
     assert!(said.contains("The demo needs none.") && !said.contains("only operators"), "{said}");
 }
@@ -125,8 +125,7 @@ fn demo_starts_restarts_and_stops_cleanly() {
     let config = path.join(format!("node{leader}/server.toml"));
     let original = std::fs::read_to_string(&config).expect("the node's configuration");
     std::fs::write(&config, format!("nonsense = true\n{original}")).expect("the file is writable");
-    let dead = script("cluster", &["restart", &leader, "--dir", dir]);
-    assert!(dead.code == 1 && dead.stderr.contains("stopped"), "a failed start is reported: {}", dead.stderr);
+    script("cluster", &["restart", &leader, "--dir", dir]).assert_failed(1, "stopped");
     std::fs::write(&config, original).expect("the file is writable");
     script("cluster", &["restart", &leader, "--dir", dir]).ok();
     assert_ne!(processes_in(dir), 0);
@@ -144,7 +143,7 @@ fn demo_without_sandbox_suggests_no_tests() {
 
     let mut demo = lectern_tests::program::script("demo");
     demo.args(["--no-tui", "--dir", path]).env("LECTERN_BWRAP", "/nowhere");
-    let said = RunResult::new("scripts/demo".into(), demo.output().expect("the script starts")).ok().stderr;
+    let said = RunResult::of(&mut demo).ok().stderr;
 
     let launch = Launch::new(&lectern_tests::program::bin("lectern-demo"), dir.path());
     let mut student = launch.arg("--switch").arg("--dir").arg(path).size(80, 24).start();
@@ -175,7 +174,7 @@ fn isolated_leader_is_replaced_and_returns() {
         (status["leader"].as_u64()? != old && is_candidate).then_some(())
     });
     cluster(&["heal"]).ok();
-    wait::until("the old leader to follow", TIMEOUT, || (followers(&status()) == 2).then_some(()));
+    wait::until_true("the old leader to follow", || followers(&status()) == 2);
     cluster(&["stop"]).ok();
     assert_eq!(processes_in(dir), 0);
 }
@@ -212,7 +211,7 @@ fn demo_monitor_breaks_nodes_and_loses_nothing() {
     let failover = script("demo", &["--failover", "--dir", path]).ok().stderr;
     assert!(failover.contains("is the new leader") && failover.contains(" 0 lost, 0 doubled"), "{failover}");
     script("demo", &["--stop", "--dir", path]).ok();
-    wait::until("all processes to end", TIMEOUT, || (processes_in(path) == 0).then_some(()));
+    wait::until_true("all processes to end", || processes_in(path) == 0);
 }
 
 /// Counts the processes whose command line names `dir`.
@@ -264,7 +263,7 @@ fn help_and_usage_errors_need_no_build() {
     ] {
         let mut command = Command::new(script_path(name));
         command.arg(argument).env("CARGO_TARGET_DIR", target.path()).env("BASH_FUNC_cargo%%", "() { false; }");
-        let ran = RunResult::new(format!("scripts/{name} {argument}"), command.output().expect("the script starts"));
+        let ran = RunResult::of(&mut command);
         assert!(ran.code == code && [&ran.stdout, &ran.stderr].iter().any(|it| it.contains(text)), "{ran:?}");
     }
 }
@@ -278,7 +277,7 @@ fn nothing_is_installed_without_consent() {
         .stdin(std::process::Stdio::null());
     bash.envs(["apt-get", "sudo", "env"].map(|name| (format!("BASH_FUNC_{name}%%"), "() { echo INSTALLING; }")));
     for (ci, installs) in [("", false), ("true", true)] {
-        let ran = RunResult::new("install_packages".into(), bash.env("CI", ci).output().expect("bash starts"));
+        let ran = RunResult::of(bash.env("CI", ci));
         assert_eq!((ran.code == 0, ran.stderr.contains("INSTALLING")), (installs, installs), "{ran:?}");
     }
 }
@@ -290,8 +289,7 @@ fn refuses_concurrent_start() {
     for (name, command) in [("demo", "--no-tui"), ("cluster", "start"), ("cluster", "add")] {
         let first = File::create(dir.path().join(format!("{name}.lock"))).expect("the folder is writable");
         first.lock().expect("the lock is free");
-        let second = script(name, &[command, "--dir", path]);
-        assert!(second.code == 1 && second.stderr.contains(&format!("another scripts/{name} ")), "{}", second.stderr);
+        script(name, &[command, "--dir", path]).assert_failed(1, &format!("another scripts/{name} "));
     }
 }
 
@@ -302,7 +300,7 @@ fn cleans_build_output_of_another_checkout() {
         let mut certs = Command::new(script_path("certs"));
         certs.env("CARGO_TARGET_DIR", target.path()).envs(OWN_LIBRARIES);
         certs.env("BASH_FUNC_cargo%%", "() { echo \"cargo $*\"; [[ $* == *clean* ]]; }");
-        let ran = RunResult::new("scripts/certs".into(), certs.output().expect("the script starts"));
+        let ran = RunResult::of(&mut certs);
         ran.stderr.contains("clean --profile dev --locked --workspace")
     };
     assert!(!cleans(), "nothing is built yet");
@@ -327,9 +325,8 @@ fn build_is_visible_and_interruptible() {
     terminal.wait_for("cargo build");
     terminal.keys("ctrl-c");
     assert!(terminal.exit().signal.is_some() && !terminal.screen().contains("error"), "{}", terminal.screen());
-    let failed = certs.env("BASH_FUNC_cargo%%", "() { false; }").command().output();
-    let failed = RunResult::new("scripts/certs".into(), failed.expect("the script starts"));
-    assert!(failed.code == 1 && failed.stderr.contains("the build failed"), "{}", failed.stderr);
+    let mut failing = certs.env("BASH_FUNC_cargo%%", "() { false; }").command();
+    RunResult::of(&mut failing).assert_failed(1, "the build failed");
 }
 
 /// A shell script that starts `scripts/test` and kills it once its four lanes are running. `scripts/test` and its
@@ -353,7 +350,7 @@ fn killing_test_script_stops_only_its_children() {
     // Stub out cargo, so that nothing is built and the lanes run until they are killed. A lane starts no further
     // process after it has reported, because one that starts during the kill could miss the signal.
     caller.env("BASH_FUNC_cargo%%", r#"() { [ "$1" != test ] || sh -c 'echo runs >&3; exec sleep 600'; }"#);
-    let ran = RunResult::new("scripts/test, and kill".into(), caller.output().expect("bash starts"));
+    let ran = RunResult::of(&mut caller);
     assert_eq!(ran.ok().stdout, "every lane has ended\nthe caller goes on\n");
 }
 
@@ -362,7 +359,7 @@ fn summary_of(output: &str) -> RunResult {
     let mut test = Command::new(script_path("test"));
     test.arg("name").env("CARGO_TARGET_DIR", target_dir()).envs(OWN_LIBRARIES).env("OUTPUT", output);
     test.env("BASH_FUNC_cargo%%", r#"() { case $* in *'--test end_to_end'*' name') echo "$OUTPUT" ;; esac; }"#);
-    RunResult::new("scripts/test name".into(), test.output().expect("the script starts"))
+    RunResult::of(&mut test)
 }
 
 #[test]
@@ -386,8 +383,7 @@ fn features(edges: &str) -> BTreeMap<String, BTreeSet<String>> {
     let mut tree = Command::new(env!("CARGO"));
     tree.args(["tree", "--workspace", "--locked", "--offline", "--prefix=none", "--format={p}|{f}", "--edges", edges]);
     tree.current_dir(env!("CARGO_MANIFEST_DIR"));
-    let output =
-        RunResult::new(format!("cargo tree --edges {edges}"), tree.output().expect("cargo starts")).ok().stdout;
+    let output = RunResult::of(&mut tree).ok().stdout;
     let mut features = BTreeMap::<_, BTreeSet<_>>::new();
     for (package, enabled) in output.lines().filter_map(|line| line.trim_end_matches(" (*)").split_once('|')) {
         features.entry(package.to_owned()).or_default().insert(enabled.to_owned());
@@ -416,8 +412,7 @@ fn retiring_ca_in_use_requires_flag() {
     certs(&["operator", "--name", "ada"]).ok();
     certs(&["ca", "--renew"]).ok();
     certs(&["node", "--node", "1", "--renew"]).ok();
-    let refused = certs(&["ca", "--retire"]);
-    assert!(refused.code == 1 && refused.stderr.contains("of node 2, operator ada,"), "{}", refused.stderr);
+    certs(&["ca", "--retire"]).assert_failed(1, "of node 2, operator ada,");
     assert!(certs(&["show"]).ok().stdout.contains("2 authorities are trusted"));
     certs(&["ca", "--retire", "--shut-out"]).ok();
     assert!(certs(&["show"]).ok().stdout.contains("no other authority is trusted"));
@@ -456,13 +451,10 @@ fn cluster_script_adds_and_removes_nodes() {
         script("cluster", &["add", "--dir", path]).ok();
     }
     await_voters(path, &[1, 2, 3]);
-    let refused = script("cluster", &["remove", "3", "--dir", path]);
-    assert!(refused.code == 1 && refused.stderr.contains("let another node join first"), "{}", refused.stderr);
+    script("cluster", &["remove", "3", "--dir", path]).assert_failed(1, "let another node join first");
     script("cluster", &["add", "--dir", path]).ok();
     // Retry, because the spare node must be healthy for a short time before it can replace node 1.
-    wait::until("node 1 to be removed", TIMEOUT, || {
-        (script("cluster", &["remove", "1", "--dir", path]).code == 0).then_some(())
-    });
+    wait::until_true("node 1 to be removed", || script("cluster", &["remove", "1", "--dir", path]).code == 0);
     assert!(dir.path().join("removed/node1/data").is_dir() && !dir.path().join("node1").exists());
     await_voters(path, &[2, 3, 4]);
     script("cluster", &["kill", "4", "--dir", path]).ok();
@@ -472,8 +464,8 @@ fn cluster_script_adds_and_removes_nodes() {
     await_voters(path, &[2, 3, 4]);
     // Node numbers are never reused.
     script("cluster", &["add", "--dir", path]).ok();
-    wait::until("node 5 to be removed", TIMEOUT, || {
-        (script("cluster", &["remove", "5", "--delete-data", "--dir", path]).code == 0).then_some(())
+    wait::until_true("node 5 to be removed", || {
+        script("cluster", &["remove", "5", "--delete-data", "--dir", path]).code == 0
     });
     assert!(!dir.path().join("node5").exists() && !dir.path().join("removed/node5").exists());
     script("cluster", &["add", "--dir", path]).ok();
@@ -484,7 +476,7 @@ fn cluster_script_adds_and_removes_nodes() {
     let operator = Person::new("lectern-monitor", &dir.path().join("operator"), endpoints.trim());
     let key = dir.path().join("node2/data");
     let remove = ["remove", "6", "--yes", "--wait=1m", "--operator-key", key.to_str().expect("UTF-8")];
-    wait::until("node 6 to be removed", TIMEOUT, || (operator.run(&remove).code == 0).then_some(()));
+    wait::until_true("node 6 to be removed", || operator.run(&remove).code == 0);
     // Retry, because node 6 can run briefly before it learns of its removal.
     let failed_restart = wait::until("the restart of node 6 to fail", TIMEOUT, || {
         Some(script("cluster", &["restart", "6", "--dir", path])).filter(|ran| ran.code != 0)
@@ -571,7 +563,7 @@ fn copy_of_running_cluster_does_not_start() {
     cluster("start", &first).ok();
     let refused = cluster("start", &copy);
     cluster("stop", &first).ok();
-    assert!(refused.code == 1 && refused.stderr.contains("is in use by another program"), "{refused:?}");
+    refused.assert_failed(1, "is in use by another program");
 }
 
 #[test]
@@ -599,7 +591,7 @@ fn make_is_installed_if_missing() {
     let mut command = Command::new("bash");
     // Simulate Debian, where installing a compiler doesn't install make.
     command.args(["-c", snippet]).arg(library).env("BASH_FUNC_apt-get%%", "() { :; }");
-    let output = RunResult::new("missing_tools".into(), command.output().expect("bash runs")).ok().stdout;
+    let output = RunResult::of(&mut command).ok().stdout;
     let (install, missing) = output.split_once('\n').expect("the output has at least two lines");
     assert!(install.ends_with(" make") && missing.lines().any(|tool| tool == "make"), "{output}");
 }

@@ -7,7 +7,7 @@ use std::os::unix::fs::FileExt as _;
 use std::path::{Path, PathBuf};
 
 use lectern_tests::Class;
-use lectern_tests::cluster::{TIMEOUT, make_file};
+use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::wait;
 
 /// Config that makes a node scrub its disk continuously.
@@ -15,11 +15,8 @@ const CONTINUOUS_SCRUB: &str = "[limits]\nscrub_days = 0.000001\nscrub_mib_per_s
 
 /// Starts a one-node class with one submitted file. The node scrubs its disk continuously.
 fn scrubbing_class() -> Class {
-    let mut class = Class::with_nodes(1);
-    class.assignment("hw1", &[]);
-    let essay = class.cluster.path("essay");
-    make_file(&essay, 3 << 20, 5);
-    class.student.run(&["submit", "cs101/hw1", essay.to_str().expect("UTF-8")]).ok();
+    let mut class = Class::with_hw1(1, &[]);
+    class.submit_random_file("essay", 3 << 20, 5);
     // Restart the node, so that the data in memory is flushed to RocksDB's table files.
     class.cluster.terminate(1);
     class.cluster.extra_config = CONTINUOUS_SCRUB.into();
@@ -32,7 +29,7 @@ fn scrubbing_class() -> Class {
 fn await_scrub(class: &Class) {
     let finished = || class.cluster.log(1).matches("a check of the whole disk found no damage").count();
     let before = finished();
-    wait::until("two scrubs", TIMEOUT, || (finished() >= before + 2).then_some(()));
+    wait::until_true("two scrubs", || finished() >= before + 2);
 }
 
 /// Returns the largest file under `dir` whose name ends with `suffix`.
@@ -148,9 +145,7 @@ fn only_node_continues_with_a_damaged_upload() {
     class.cluster.terminate(1);
     flip_bit(&path);
     class.cluster.start_all();
-    wait::until("the repair to be noticed", TIMEOUT, || {
-        (class.cluster.status()["nodes"][0]["notice"] == "").then_some(())
-    });
+    wait::until_true("the repair to be noticed", || class.cluster.status()["nodes"][0]["notice"] == "");
 }
 
 #[test]
@@ -194,7 +189,7 @@ fn node_stops_if_the_write_ahead_log_is_corrupt() {
     let mut class = scrubbing_class();
     let path = loop {
         // New entries are still in the write-ahead log, which RocksDB only reads back at the next startup.
-        class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], &"fresh words ".repeat(500)).ok();
+        class.student.submit_text("cs101/hw1", &"fresh words ".repeat(500)).ok();
         // Retry if RocksDB flushed the entries to a table and deleted the write-ahead log.
         if let Some(path) = corrupt_file(&mut class, "log", ".log") {
             break path;

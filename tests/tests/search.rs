@@ -23,10 +23,10 @@ fn search_titles(person: &Person, query: &str) -> Vec<String> {
 #[track_caller]
 fn await_hits(person: &Person, query: &str, titles: &[&str]) {
     let what = format!("{titles:?} to be found by `{query}`");
-    wait::until(&what, TIMEOUT, || {
+    wait::until_true(&what, || {
         let found = search_titles(person, query);
         assert!(found.iter().all(|title| titles.contains(&title.as_str())), "{found:?}, but only {titles:?}");
-        (found == titles).then_some(())
+        found == titles
     });
 }
 
@@ -89,9 +89,9 @@ fn search_respects_permissions_on_every_node() {
 /// Waits until a restarted node answers a search itself. Until then, the client falls back to another node.
 fn await_search_served_by(cluster: &Cluster, node: u32, person: &Person) {
     let via_node = person.via(&cluster.endpoint(node));
-    wait::until("a search answered by the node itself", TIMEOUT, || {
+    wait::until_true("a search answered by the node itself", || {
         let is_found = via_node.run(&["search", "quicksort"]).stdout.contains("Notes");
-        (is_found && cluster.metrics(node).contains("lectern_searches_total")).then_some(())
+        is_found && cluster.metrics(node).contains("lectern_searches_total")
     });
 }
 
@@ -115,9 +115,7 @@ fn corrupt_index(directory: &Path) {
 #[test]
 #[ignore = "slow"]
 fn index_catches_up_after_snapshot() {
-    let mut cluster = Cluster::bootstrap(3);
-    cluster.extra_config = "[limits]\nlog_keep_entries = 20\n".into();
-    let mut class = Class::with_cluster(cluster);
+    let mut class = Class::with_config(3, "[limits]\nlog_keep_entries = 20\n");
     let notes = write_notes(&class);
     class.instructor.run(&["material", "add", "cs101", &notes, "--title", "Notes"]).ok();
     let leader = class.cluster.await_leader();

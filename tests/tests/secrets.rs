@@ -44,8 +44,7 @@ fn secrets_never_appear_in_logs_or_output() {
     add("the founding code", class.cluster.admin_code());
 
     class.admin.run(&["account", "create", "grace", "--name", "Grace Hopper"]).ok();
-    let issued = class.admin.run(&["account", "code", "grace"]).json();
-    let code = text(&issued["codes"][0]["code"]);
+    let code = class.admin.issue_code("grace");
     class.cluster.activate("grace", &code);
     add("a one-time code", code);
     let token = class.student.token("script");

@@ -285,7 +285,7 @@ fn losing_first_machine_cuts_off_nobody() {
         client
     };
     start_worker();
-    wait::until("the members to be saved", TIMEOUT, || members.exists().then_some(()));
+    wait::until_true("the members to be saved", || members.exists());
     site.kill(1);
     fs::remove_dir_all(site.path(1, "")).unwrap();
     let worker = start_worker();

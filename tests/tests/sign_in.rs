@@ -1,6 +1,6 @@
 //! Tests sign-in with university accounts against a real LDAP directory, including directory outages.
 
-use lectern_tests::cluster::{PASSWORD, TIMEOUT};
+use lectern_tests::cluster::PASSWORD;
 use lectern_tests::slapd::{BASE, LOCKED_AFTER};
 use lectern_tests::{Class, Cluster, Person, RunResult, Slapd, wait};
 
@@ -21,9 +21,7 @@ fn sign_in(person: &Person, username: &str, password: &str) -> RunResult {
 #[ignore = "needs slapd"]
 fn ldap_sign_in_handles_directory_outage() {
     let mut slapd = Slapd::start(None);
-    let mut cluster = Cluster::bootstrap(3);
-    cluster.extra_config = ldap_config(&slapd);
-    let mut class = Class::with_cluster(cluster);
+    let mut class = Class::with_config(3, &ldap_config(&slapd));
     let users = "user_id,login_id,full_name,status\n4711,z.zhang,Zoe Zhang,active\n4712,yan,Yan Yu,active\n";
     let users = class.file("users.csv", users);
     let enrollments = "course_id,user_id,role,status\ncs101,4711,student,active\ncs101,4712,student,active\n";
@@ -52,15 +50,13 @@ fn ldap_sign_in_handles_directory_outage() {
     assert!(refused.to_string().contains("one-time code"), "{refused}");
     zoe.run(&["course", "show", "cs101"]).ok();
     sign_in(&class.cluster.person("lectern-student"), "ada", PASSWORD).ok();
-    let issued = class.admin.run(&["account", "code", "yan"]).json();
-    let code = issued["codes"][0]["code"].as_str().expect("a code").to_owned();
+    let code = class.admin.issue_code("yan");
     class.cluster.activate("yan", &code).with_program("lectern-student").run(&["course", "show", "cs101"]).ok();
     slapd.resume();
 
     // A new leader also checks passwords against the directory. When Yan signs in through the directory, the password
     // that Yan set during the outage stops working.
-    let killed = class.cluster.kill_leader();
-    class.cluster.await_leader();
+    let killed = class.cluster.fail_over();
     sign_in(&yan, "yan", "yan's password").ok();
     sign_in(&class.cluster.person("lectern-student"), "yan", PASSWORD).refused(1, "BAD_CREDENTIALS");
     class.cluster.start_node(killed);
@@ -76,16 +72,14 @@ fn ldap_sign_in_handles_directory_outage() {
 #[ignore = "needs slapd"]
 fn wrong_guesses_cannot_lock_an_account_in_the_directory() {
     let slapd = Slapd::start(None);
-    let mut cluster = Cluster::bootstrap(1);
-    cluster.extra_config = ldap_config(&slapd);
-    let class = Class::with_cluster(cluster);
+    let class = Class::with_config(1, &ldap_config(&slapd));
     class.admin.run(&["account", "create", "zoe", "--name", "Zoe Zhang"]).ok();
     let guesser = class.cluster.person("lectern-student");
     let mut guesses_checked = 0;
-    wait::until("guesses to be throttled", TIMEOUT, || {
+    wait::until_true("guesses to be throttled", || {
         let answer = sign_in(&guesser, "zoe", "a guess");
         guesses_checked += u32::from(answer.stderr.contains("BAD_CREDENTIALS"));
-        answer.stderr.contains("TOO_MANY_ATTEMPTS").then_some(())
+        answer.stderr.contains("TOO_MANY_ATTEMPTS")
     });
     assert!((1..LOCKED_AFTER).contains(&guesses_checked), "{guesses_checked} guesses reached the directory");
     let settings = class.file("check.toml", full_node_config(&slapd));
@@ -102,10 +96,7 @@ fn wrong_guesses_cannot_lock_an_account_in_the_directory() {
 
 /// Starts a one-node cluster that checks passwords against `slapd`.
 fn cluster_with(slapd: &Slapd) -> Cluster {
-    let mut cluster = Cluster::bootstrap(1);
-    cluster.extra_config = ldap_config(slapd);
-    cluster.start_all();
-    cluster
+    Cluster::bootstrap(1).with_config(&ldap_config(slapd)).started()
 }
 
 #[test]
@@ -136,8 +127,7 @@ fn admin_corrects_a_wrong_link() {
     zoe.run(&["whoami"]).refused(3, "NOT_SIGNED_IN");
     sign_in(&zoe, "zoe", "zoe's password").refused(1, "NOT_FOUND");
 
-    let issued = admin.run(&["account", "code", "yan"]).json();
-    let holder = cluster.activate("yan", issued["codes"][0]["code"].as_str().expect("a code"));
+    let holder = cluster.activate("yan", &admin.issue_code("yan"));
     sign_in(&yan, "yan", "yan's password").refused(1, "WRONG_STATE");
     admin.run(&["account", "link", "yan", "--username", "yan"]).ok();
     sign_in(&yan, "yan", "yan's password").ok();

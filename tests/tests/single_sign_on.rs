@@ -20,9 +20,7 @@ fn oidc_config(provider: &OpenId, extra_config: &str) -> String {
 
 /// Starts a class with Zoe and Yan on the roster. Zoe's Lectern username differs from her username at the provider.
 fn class_with_oidc(nodes: u32, provider: &OpenId, extra_config: &str) -> Class {
-    let mut cluster = Cluster::bootstrap(nodes);
-    cluster.extra_config = oidc_config(provider, &format!("client_id = 'lectern'\n{extra_config}"));
-    let class = Class::with_cluster(cluster);
+    let class = Class::with_config(nodes, &oidc_config(provider, &format!("client_id = 'lectern'\n{extra_config}")));
     let users = "user_id,login_id,full_name,status\n4711,z.zhang,Zoe Zhang,active\n4712,yan,Yan Yu,active\n";
     let enrollments = "course_id,user_id,role,status\ncs101,4711,student,active\ncs101,4712,student,active\n";
     let (users, enrollments) = (class.file("users.csv", users), class.file("enrollments.csv", enrollments));

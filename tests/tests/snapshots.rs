@@ -4,7 +4,7 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 
 use lectern_client::{Client, ClientOptions, v1};
-use lectern_tests::cluster::{STEADY_LEADER, TIMEOUT, make_file};
+use lectern_tests::cluster::{STEADY_LEADER, TIMEOUT};
 use lectern_tests::disk::SmallDisk;
 use lectern_tests::{Class, Cluster, wait};
 use tokio::runtime::Runtime;
@@ -33,16 +33,15 @@ impl Fixture {
     /// Creates a three-node cluster with one stopped follower that needs a snapshot. All nodes have `old.bin`, but only
     /// the two running nodes have `new.bin`. The running nodes have trimmed the log entries that the follower needs.
     fn new() -> Self {
-        let mut cluster = Cluster::bootstrap(3);
-        cluster.extra_config = format!("[limits]\nlog_keep_mib = 24\nsnapshot_mib_per_second = 6\n{STEADY_LEADER}");
-        let mut class = Class::with_cluster(cluster);
+        let config = format!("[limits]\nlog_keep_mib = 24\nsnapshot_mib_per_second = 6\n{STEADY_LEADER}");
+        let mut class = Class::with_config(3, &config);
         class.assignment("hw1", &[]);
-        submit_file(&class, "old.bin", OLD_BYTES, 1);
+        class.submit_random_file("old.bin", OLD_BYTES, 1);
         class.cluster.await_caught_up();
         let leader = class.cluster.await_leader();
         let behind = if leader == 3 { 2 } else { 3 };
         class.cluster.terminate(behind);
-        submit_file(&class, "new.bin", NEW_BYTES, 2);
+        class.submit_random_file("new.bin", NEW_BYTES, 2);
         Self { class, behind, runtime: Runtime::new().expect("a runtime") }
     }
 
@@ -102,12 +101,6 @@ impl Fixture {
     }
 }
 
-fn submit_file(class: &Class, name: &str, bytes: usize, seed: u64) {
-    let path = class.cluster.path(name);
-    make_file(&path, bytes, seed);
-    class.student.run(&["submit", "cs101/hw1", path.to_str().expect("UTF-8")]).ok();
-}
-
 #[test]
 fn snapshot_sends_only_missing_chunks() {
     let (mut fixture, transfer) = Fixture::interrupted(4 * MIB, |_, _| {});
@@ -148,12 +141,12 @@ fn received_chunks_are_reused_after_leader_change() {
     fixture.assert_caught_up();
     let received = fixture.counter(fixture.behind, "lectern_snapshot_bytes_total{direction=\"received\"}");
     assert!(received < (NEW_BYTES + 24 * MIB) as u64, "{received}");
-    wait::until("leftover snapshot files to be removed", TIMEOUT, || {
+    wait::until_true("leftover snapshot files to be removed", || {
         let count_entries = |parent: &str| {
             let folder = fixture.class.cluster.data_dir(fixture.behind).join(parent);
             std::fs::read_dir(folder).expect("a folder").count()
         };
-        (count_entries("staging") == 0 && count_entries("state") == 1).then_some(())
+        count_entries("staging") == 0 && count_entries("state") == 1
     });
 }
 
@@ -166,13 +159,8 @@ fn snapshot_waits_for_free_disk_space() {
         return;
     };
     fixture.class.cluster.start_node(fixture.behind);
-    wait::until("the refusal", TIMEOUT, || {
-        let log = fixture.class.cluster.log(fixture.behind);
-        (log.contains("MiB free, but the rest of the snapshot needs")).then_some(())
-    });
-    wait::until("the partial snapshot to be removed", TIMEOUT, || {
-        (!data.join("staging/partial").exists()).then_some(())
-    });
+    fixture.class.cluster.await_log(fixture.behind, "MiB free, but the rest of the snapshot needs");
+    wait::until_true("the partial snapshot to be removed", || !data.join("staging/partial").exists());
     fixture.class.cluster.assert_none_stopped();
     assert!(fixture.status(fixture.behind).is_some(), "the node keeps running");
     disk.resize(512);
@@ -216,12 +204,11 @@ fn installation_of_snapshot_survives_crash() {
     // The first kill may come after the switch to the snapshot, and before the node has logged it. The next start
     // then deletes the former state instead.
     for messages in [&[STAGED][..], &["installed a snapshot", "state/initial"]] {
-        wait::until(messages[0], TIMEOUT, || {
+        wait::until_true(messages[0], || {
             let log = fixture.class.cluster.log(fixture.behind);
-            messages.iter().any(|message| log.contains(message)).then_some(())
+            messages.iter().any(|message| log.contains(message))
         });
-        fixture.class.cluster.kill(fixture.behind);
-        fixture.class.cluster.start_node(fixture.behind);
+        fixture.class.cluster.restart(fixture.behind);
     }
     fixture.assert_caught_up();
 }

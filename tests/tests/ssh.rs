@@ -9,9 +9,12 @@ use lectern_client::{Client, ClientOptions, Secret, new_key, now_ms, v1};
 use lectern_rpc::gate::{MAX_CONNECTION_MS, PassKey};
 use lectern_tests::cluster::{PASSWORD, TIMEOUT, make_file};
 use lectern_tests::git::Repository;
-use lectern_tests::machine::{Machine, OPERATOR, run_to_completion};
+use lectern_tests::machine::{Machine, OPERATOR};
+use lectern_tests::program::run_to_completion;
 use lectern_tests::{Class, Cluster, RunResult, Terminal, wait};
 use serde_json::Value;
+
+use crate::pty_student::submit_and_confirm;
 
 /// The exit code of ssh itself when access is denied.
 const DENIED: i32 = 255;
@@ -93,15 +96,13 @@ impl Gate {
     }
 
     fn await_no_connection(&self) {
-        wait::until("the connections to end", TIMEOUT, || {
-            self.machine.processes("lectern-ssh").is_empty().then_some(())
-        });
+        wait::until_true("the connections to end", || self.machine.processes("lectern-ssh").is_empty());
         assert!(self.machine.processes("lectern-student").is_empty());
     }
 
     fn await_operator_shell(&self) {
-        wait::until("the operator's shell", TIMEOUT, || {
-            (self.ssh(OPERATOR, &[OPERATOR], &["echo $((6 * 7))"], b"").stdout == "42\n").then_some(())
+        wait::until_true("the operator's shell", || {
+            self.ssh(OPERATOR, &[OPERATOR], &["echo $((6 * 7))"], b"").stdout == "42\n"
         });
     }
 }
@@ -112,11 +113,6 @@ fn one_node() -> Cluster {
 
 fn add_gate(class: &Class) -> String {
     class.admin.run(&["gate", "add", "main"]).json()["secret"].as_str().unwrap().to_owned()
-}
-
-#[track_caller]
-fn assert_refused(ran: &RunResult, code: i32, message: &str) {
-    assert!(ran.code == code && ran.stderr.contains(message), "{ran:?}");
 }
 
 fn sign_in(terminal: &mut Terminal, password: &str) {
@@ -135,8 +131,8 @@ fn file_names(submitted: &Value) -> Vec<&str> {
 #[ignore = "needs root"]
 fn student_signs_in_adds_key_and_submits() {
     let Some(gate) = Gate::installed(one_node) else { return };
-    assert_refused(&gate.run_as_ada("whoami", b""), DENIED, "Permission denied");
-    assert_refused(&gate.ssh("learn", &[], &["submit cs101/hw1"], b"Text."), 1, "press K");
+    gate.run_as_ada("whoami", b"").assert_failed(DENIED, "Permission denied");
+    gate.ssh("learn", &[], &["submit cs101/hw1"], b"Text.").assert_failed(1, "press K");
 
     let mut terminal = gate.machine.ssh_in_terminal("learn", &[]).start();
     sign_in(&mut terminal, PASSWORD);
@@ -166,11 +162,7 @@ fn student_signs_in_adds_key_and_submits() {
     terminal.keys("ctrl-e");
     terminal.wait_for("Your own editor can't be used");
     terminal.type_text("Typed over ssh.");
-    terminal.keys("ctrl-s");
-    terminal.wait_for("Your submission to cs101/hw1");
-    terminal.keys("ctrl-s");
-    terminal.wait_for("Submit cs101/hw1?");
-    terminal.keys("y");
+    submit_and_confirm(&mut terminal);
     terminal.wait_for("To print the signed receipt");
     assert_eq!((gate.attempts(), gate.sign_ins()), (1, 1));
     terminal.hang_up();
@@ -188,9 +180,9 @@ fn student_signs_in_adds_key_and_submits() {
     gate.class.student.run(&["own-data", folder.to_str().unwrap()]).ok();
     let key = gate.machine.public_key("ada").replace(" ada", "");
     assert!(fs::read_to_string(folder.join("account.json")).unwrap().contains(&key));
-    assert_refused(&gate.run_as_ada("key add -", gate.machine.public_key("second").as_bytes()), 1, "can't add another");
+    gate.run_as_ada("key add -", gate.machine.public_key("second").as_bytes()).assert_failed(1, "can't add another");
     gate.run_as_ada("key remove ada", b"").ok();
-    assert_refused(&gate.run_as_ada("whoami", b""), DENIED, "Permission denied");
+    gate.run_as_ada("whoami", b"").assert_failed(DENIED, "Permission denied");
 }
 
 #[test]
@@ -216,7 +208,7 @@ fn submits_text_files_archives_and_git_pushes() {
     assert_eq!(file_names(&gate.run_as_ada("submit cs101/hw1 --json", &archive).json()), ["src/main.py"]);
     for (input, message) in [(&archive[..archive.len() - 4], "incomplete"), (b"", "is empty"), (b"\x89PNG\0", "--name")]
     {
-        assert_refused(&gate.run_as_ada("submit cs101/hw1", input), 1, message);
+        gate.run_as_ada("submit cs101/hw1", input).assert_failed(1, message);
     }
     assert_eq!(gate.attempts(), 3);
 
@@ -274,20 +266,17 @@ fn ssh_session_is_sandboxed() {
     let target = listener.local_addr().unwrap().to_string();
     for (user, keys) in [("learn", &[][..]), ("me", &["ada"])] {
         let ssh = |arguments: &[&str]| gate.ssh(user, keys, arguments, b"");
-        assert_refused(&ssh(&["/bin/sh"]), 1, "no shell");
-        assert_refused(&ssh(&[]), 1, "needs a terminal");
+        ssh(&["/bin/sh"]).assert_failed(1, "no shell");
+        ssh(&[]).assert_failed(1, "needs a terminal");
         assert_eq!(ssh(&["-s", "sftp"]).code, 1);
-        assert_refused(&ssh(&["-W", &target]), DENIED, "forwarding failed");
-        assert_refused(
-            &ssh(&["-oExitOnForwardFailure=yes", "-R", &format!("0:{target}"), "help"]),
-            DENIED,
-            "forwarding failed",
-        );
+        ssh(&["-W", &target]).assert_failed(DENIED, "forwarding failed");
+        ssh(&["-oExitOnForwardFailure=yes", "-R", &format!("0:{target}"), "help"])
+            .assert_failed(DENIED, "forwarding failed");
     }
-    assert_refused(&gate.machine.run("su learn -c id"), 1, "no shell");
-    assert_refused(&gate.run_as_ada("whoami; id", b""), 2, "unrecognized subcommand");
-    assert_refused(&gate.run_as_ada("draft save cs101/hw1 /etc/hosts", b""), 1, "can't read or write your files");
-    assert_refused(&gate.run_as_ada(&format!("whoami --endpoint {target}"), b""), 2, "can't be used over ssh");
+    gate.machine.run("su learn -c id").assert_failed(1, "no shell");
+    gate.run_as_ada("whoami; id", b"").assert_failed(2, "unrecognized subcommand");
+    gate.run_as_ada("draft save cs101/hw1 /etc/hosts", b"").assert_failed(1, "can't read or write your files");
+    gate.run_as_ada(&format!("whoami --endpoint {target}"), b"").assert_failed(2, "can't be used over ssh");
 
     let mut terminal = gate.machine.ssh_in_terminal("me", &["ada"]).arg("-oSetEnv=EDITOR=sent").start();
     terminal.wait_for("hw1");
@@ -317,7 +306,7 @@ fn ssh_session_is_sandboxed() {
     // open already holds the slot for the test's address.
     gate.install(&gate.secret, "--connections 2").ok();
     gate.await_ready();
-    assert_refused(&gate.run_as_ada("whoami", b""), 4, "too many connections come from your address");
+    gate.run_as_ada("whoami", b"").assert_failed(4, "too many connections come from your address");
     gate.ssh("me", &["ada"], &["-b", "127.0.0.2", "whoami"], b"").ok();
 }
 
@@ -350,17 +339,13 @@ fn password_throttling_is_per_client_address() {
     let is_throttled = |address: &str| {
         let mut terminal = gate.machine.ssh_in_terminal("learn", &[]).arg(format!("-b{address}")).start();
         terminal.wait_for("Username");
-        wait::until("the guesser's backoff to expire", TIMEOUT, || {
-            (attempt(&guesser, "wrong") == "BAD_CREDENTIALS").then_some(())
-        });
-        wait::until("the guesser's backoff to expire", TIMEOUT, || {
-            (attempt(&guesser, "wrong") == "TOO_MANY_ATTEMPTS").then_some(())
-        });
+        wait::until_true("the guesser's backoff to expire", || attempt(&guesser, "wrong") == "BAD_CREDENTIALS");
+        wait::until_true("the guesser's backoff to expire", || attempt(&guesser, "wrong") == "TOO_MANY_ATTEMPTS");
         sign_in(&mut terminal, PASSWORD);
         terminal.wait_until("an answer", |screen| screen.contains("hw1") || screen.contains("oo many"));
         !terminal.screen().contains("hw1")
     };
-    wait::until("the guesser to be throttled", TIMEOUT, || is_throttled("127.0.0.2").then_some(()));
+    wait::until_true("the guesser to be throttled", || is_throttled("127.0.0.2"));
     assert!(!is_throttled("127.0.0.3"));
 }
 
@@ -378,9 +363,9 @@ fn staff_have_only_student_rights_over_ssh() {
         gate.ssh("me", &[name], &["course show cs101 --json"], b"").refused(1, "NOT_FOUND");
     }
     admin.run(&["account", "erase", "noether", "--reason", "left", "--yes"]).ok();
-    assert_refused(&gate.ssh("me", &["noether"], &["whoami"], b""), DENIED, "Permission denied");
+    gate.ssh("me", &["noether"], &["whoami"], b"").assert_failed(DENIED, "Permission denied");
     admin.run(&["gate", "remove", "main"]).ok();
-    assert_refused(&gate.ssh("me", &["admin"], &["whoami"], b""), 1, "does not know this ssh gate");
+    gate.ssh("me", &["admin"], &["whoami"], b"").assert_failed(1, "does not know this ssh gate");
 }
 
 #[test]
@@ -407,9 +392,7 @@ fn submission_is_atomic_when_sshd_or_nodes_crash() {
         }
         ssh.kill().unwrap();
         ssh.wait().unwrap();
-        wait::until("the program to exit", TIMEOUT, || {
-            gate.machine.processes("lectern-student").is_empty().then_some(())
-        });
+        wait::until_true("the program to exit", || gate.machine.processes("lectern-student").is_empty());
         gate.machine.run(&format!("kill -CONT {outside}"));
         gate.await_no_connection();
         assert_eq!((gate.attempts(), gate.sign_ins()), (0, 0));
@@ -420,10 +403,10 @@ fn submission_is_atomic_when_sshd_or_nodes_crash() {
         make_file(&path, 6 << 20, seed);
         let mut ssh = gate.start("submit cs101/hw1 --name large.bin --json");
         ssh.stdin.take().unwrap().write_all(&fs::read(&path).unwrap()).unwrap();
-        wait::until("the upload to start", TIMEOUT, || {
+        wait::until_true("the upload to start", || {
             let listed = gate.class.student.run(&["submission", "list", "cs101/hw1"]).json();
             let count = |field: &str| listed[field].as_array().unwrap().len();
-            (count("pledges") + count("attempts") == usize::try_from(seed).unwrap()).then_some(())
+            count("pledges") + count("attempts") == usize::try_from(seed).unwrap()
         });
         ssh
     };
@@ -447,7 +430,7 @@ fn submission_is_atomic_when_sshd_or_nodes_crash() {
     wait::until("the program", TIMEOUT, || gate.machine.processes("lectern-student").pop());
     gate.class.cluster.kill_leader();
     ssh.stdin.take().unwrap().write_all(b"Too late.").unwrap();
-    assert_refused(&RunResult::new("ssh".into(), ssh.wait_with_output().unwrap()), 4, "Nothing is queued");
+    RunResult::new("ssh".into(), ssh.wait_with_output().unwrap()).assert_failed(4, "Nothing is queued");
     gate.class.cluster.start_node(killed);
     gate.class.cluster.await_leader();
     gate.run_as_ada("next", b"").ok();
@@ -462,7 +445,7 @@ fn installing_and_removing_gate_preserves_sshd_config() {
     let assert_install_fails = |change: &str, secret: &str, message: &str, undo: &str| {
         gate.machine.run(&format!("cp /etc/ssh/sshd_config /run/config && {change}")).ok();
         let before = state();
-        assert_refused(&gate.install(secret, ""), 1, message);
+        gate.install(secret, "").assert_failed(1, message);
         assert_eq!(state(), before, "{message}");
         gate.machine.run(&format!("cp /run/config /etc/ssh/sshd_config && {undo}")).ok();
     };
@@ -485,7 +468,7 @@ fn installing_and_removing_gate_preserves_sshd_config() {
     assert_eq!(state(), before);
     terminal.exit();
     gate.await_operator_shell();
-    assert_refused(&gate.ssh("learn", &[], &["help"], b""), DENIED, "Permission denied");
+    gate.ssh("learn", &[], &["help"], b"").assert_failed(DENIED, "Permission denied");
     assert!(gate.machine.run("lectern-ssh remove").ok().stdout.contains("Nothing was changed"));
 }
 
@@ -495,7 +478,7 @@ fn exam_continues_over_ssh_after_the_laptop_dies() {
     let Some(gate) = Gate::installed(one_node).map(Gate::with_key) else { return };
     gate.class.exam("midterm", "1h");
     assert!(!gate.run_as_ada("assignment show cs101/midterm", b"").ok().stdout.contains("zebras"));
-    assert_refused(&gate.run_as_ada("start cs101/hw1", b""), 1, "git clone");
+    gate.run_as_ada("start cs101/hw1", b"").assert_failed(1, "git clone");
 
     let laptop = &gate.class.student;
     let started = laptop.run_line(&format!("start cs101/midterm --code {} --yes", lectern_tests::exam::CODE)).json();

@@ -10,7 +10,7 @@
 
 use jiff::{Timestamp, ToSpan as _};
 use lectern_test_kit::fake_ollama::answer;
-use lectern_tests::cluster::{TIMEOUT, make_file};
+use lectern_tests::cluster::make_file;
 use lectern_tests::program::Running;
 use lectern_tests::tutored::{TutorConfig, TutoredClass};
 use lectern_tests::{Class, Cluster, Person, wait};
@@ -250,11 +250,11 @@ fn grade_late_work_in_tui(class: &mut Class, [ada, bob, _]: &[Person; 3]) {
     screen.type_text("9.5");
     let ((), killed_node) = class.cluster.kill_leader_during(|| screen.keys("ctrl-s"), |()| true);
     let list = || noether.run_line("submission list cs101/hw2");
-    wait::until("both grades to be saved", TIMEOUT, || {
+    wait::until_true("both grades to be saved", || {
         // Poll, because Bob's work briefly counts as missing and then as ungraded.
         let printed = list().json();
         let score = |index: usize| &printed["submissions"][index]["grade"]["score"];
-        ([score(0), score(1)] == ["9", "7.5"]).then_some(())
+        [score(0), score(1)] == ["9", "7.5"]
     });
     screen.keys("ctrl-c");
     screen.exit();

@@ -11,7 +11,6 @@
 use std::fs;
 
 use lectern_tests::cluster::{Cluster, make_file};
-use lectern_tests::terminal::Exit;
 use lectern_tests::{Class, Person};
 use serde_json::{Value, json};
 
@@ -206,9 +205,7 @@ fn take_quiz_in_tui(class: &mut Class, grace: &Person) {
     screen.wait_for("Submit attempt 1 of cs101/quiz1?");
     screen.keys("y");
     screen.wait_for("2 of 2 points");
-    screen.keys("ctrl-c");
-    assert_eq!(screen.exit(), Exit::code(0));
-    screen.assert_restored();
+    screen.quit_with("ctrl-c");
 
     let via_restarted = grace.via(&class.cluster.restart_and_catch_up(killed_node));
     assert_eq!(via_restarted.run_line("quiz show cs101/quiz1").column("attempts", "score"), ["2"]);

@@ -1,7 +1,7 @@
 //! Tests a cluster that uses TLS: which connections are accepted, how refusals are logged, and certificate rotation
 //! under load.
 
-use std::io::{Read as _, Write as _};
+use std::io::Read as _;
 use std::net::TcpStream;
 use std::path::Path;
 use std::sync::Arc;
@@ -11,6 +11,7 @@ use lectern_client::{Client, ClientOptions, Secret, v1};
 use lectern_proto::internal::v1::{Hello, Introduction, PeerFrame, peer_frame, peer_reply};
 use lectern_rpc::internal::v1::peer_service_client::PeerServiceClient;
 use lectern_tests::cluster::TIMEOUT;
+use lectern_tests::program::run_to_completion;
 use lectern_tests::proxy::Proxy;
 use lectern_tests::{Class, Cluster, Person, wait};
 use lectern_tls::certs::{Authority, ValidityPeriod};
@@ -48,7 +49,7 @@ fn tls_cluster_serves_clients() {
     // Submit through each node. The two followers forward the call to the leader.
     for node in 1..=3 {
         let through = class.student.via(&class.cluster.endpoint(node));
-        through.run_with_input(&["submit", "cs101/hw1", "--text", "-"], &format!("by way of {node}")).ok();
+        through.submit_text("cs101/hw1", &format!("by way of {node}")).ok();
     }
     let file = class.file("essay.txt", vec![7; 700_000]);
     class.student.run(&["submit", "cs101/hw1", &file]).ok();
@@ -58,10 +59,8 @@ fn tls_cluster_serves_clients() {
     let address = format!("lectern://{}", class.cluster.endpoint(2));
     let without_environment = |args: &[&str], input: &str| {
         let mut command = newcomer.command(args);
-        command.env_remove("LECTERN_ENDPOINTS").stdin(std::process::Stdio::piped());
-        let mut child = command.spawn().expect("the program starts");
-        child.stdin.take().expect("standard input is piped").write_all(input.as_bytes()).expect("it reads");
-        lectern_tests::RunResult::new(args.join(" "), child.wait_with_output().expect("the program ends"))
+        command.env_remove("LECTERN_ENDPOINTS");
+        run_to_completion(command, input.as_bytes())
     };
     let connected = without_environment(&["connect", &address], "").json();
     assert_eq!(connected["secure"], true, "{connected}");
@@ -78,8 +77,7 @@ fn tls_cluster_serves_clients() {
 #[test]
 #[ignore = "slow"]
 fn rejects_wrong_fingerprint_and_plaintext() {
-    let mut cluster = Cluster::bootstrap_with_tls(1);
-    cluster.start_all();
+    let cluster = Cluster::bootstrap_with_tls(1).started();
     let right = cluster.newest_fingerprint();
     let wrong = format!("sha256:{}", "5a".repeat(32));
     let person = cluster.person("lectern-student");
@@ -109,8 +107,7 @@ fn rejects_wrong_fingerprint_and_plaintext() {
 #[test]
 #[ignore = "slow"]
 fn authenticates_operator_by_certificate() {
-    let mut cluster = Cluster::bootstrap_with_tls(1);
-    cluster.start_all();
+    let cluster = Cluster::bootstrap_with_tls(1).started();
     let authority = Authority::open(&cluster.certs_dir()).expect("the authority opens");
     let monitor = cluster.person("lectern-monitor");
     let status = |files: &(String, String)| monitor.run(&["status", "--cert", &files.0, "--key", &files.1]);
@@ -242,7 +239,7 @@ fn expired_or_mismatched_certificate_prevents_startup() {
         [(1, ["node-1.pem", "it expired on"]), (2, ["node-2.pem", "is for node 5, but this is node 2"])]
     {
         cluster.start_node(node);
-        wait::until("the node to stop", TIMEOUT, || (!cluster.is_running(node)).then_some(()));
+        cluster.await_exit(node);
         await_log_line(&cluster, node, &parts);
     }
 }
@@ -265,7 +262,7 @@ fn tls_and_plaintext_nodes_refuse_each_other() {
     }
     await_log_line(&class.cluster, 3, &["cannot connect to a peer", "it uses TLS"]);
     await_log_line(&class.cluster, 3, &["refused a connection", "this node has no [tls]"]);
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "two are enough").ok();
+    class.student.submit_text("cs101/hw1", "two are enough").ok();
 }
 
 /// Spawns a thread that submits texts until `stop` is set, counting them in `written`. The thread panics if a call
@@ -300,9 +297,9 @@ fn spawn_writer(class: &Class, stop: &Arc<AtomicBool>, written: &Arc<AtomicU64>)
 
 /// Waits until every node has reloaded its certificates at least `times` times.
 fn await_reloads(cluster: &Cluster, times: usize) {
-    wait::until(&format!("{times} reloads on each node"), TIMEOUT, || {
+    wait::until_true(&format!("{times} reloads on each node"), || {
         let reloads = |node| cluster.log(node).matches("reloaded the certificates").count();
-        (1..=3).all(|node| reloads(node) >= times).then_some(())
+        (1..=3).all(|node| reloads(node) >= times)
     });
 }
 
@@ -315,7 +312,7 @@ fn rotates_certificates_and_ca_under_load() {
     let writer = spawn_writer(&class, &stop, &written);
     let await_more_writes = |what: &str| {
         let before = written.load(Ordering::Relaxed);
-        wait::until(what, TIMEOUT, || (written.load(Ordering::Relaxed) > before + 10).then_some(()));
+        wait::until_true(what, || written.load(Ordering::Relaxed) > before + 10);
     };
     let renew_nodes = |class: &Class| {
         for node in 1..=3 {
@@ -336,8 +333,7 @@ fn rotates_certificates_and_ca_under_load() {
     await_reloads(&class.cluster, 4);
     // Restart each node, so that the peers have to reconnect now that they trust only the new CA.
     for node in 1..=3 {
-        class.cluster.kill(node);
-        class.cluster.start_node(node);
+        class.cluster.restart(node);
         class.cluster.await_leader();
         class.cluster.await_caught_up();
         await_more_writes("texts after a restart");
@@ -359,8 +355,7 @@ fn rotates_certificates_and_ca_under_load() {
 #[test]
 #[ignore = "slow"]
 fn reloads_only_valid_certificates() {
-    let mut cluster = Cluster::bootstrap_with_tls(1);
-    cluster.start_all();
+    let mut cluster = Cluster::bootstrap_with_tls(1).started();
     let cert_path = cluster.certs_dir().join("node-1.pem");
     let original = read_text(&cert_path);
     std::fs::write(&cert_path, "no certificate").expect("the folder is writable");
@@ -370,9 +365,7 @@ fn reloads_only_valid_certificates() {
     std::fs::write(&cert_path, original).expect("the folder is writable");
     await_log_line(&cluster, 1, &["reloaded the certificates"]);
     cluster.signal(1, "HUP");
-    wait::until("another reload", TIMEOUT, || {
-        (cluster.log(1).matches("reloaded the certificates").count() >= 2).then_some(())
-    });
+    wait::until_true("another reload", || cluster.log(1).matches("reloaded the certificates").count() >= 2);
     cluster.assert_none_stopped();
     let metrics = cluster.metrics(1);
     for file in ["node-1.pem", "ca.pem"] {
@@ -406,8 +399,8 @@ fn leader_steps_down_when_certificate_expires() {
     let authority = Authority::open(&class.cluster.certs_dir()).expect("the authority opens");
     authority.issue_node(leader.into(), &[], ValidityPeriod::seconds(-100, 15), true).expect("the folder is writable");
     await_log_line(&class.cluster, leader, &["reloaded the certificates"]);
-    wait::until("another leader", TIMEOUT, || (class.cluster.await_leader() != leader).then_some(()));
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "by way of the others").ok();
+    wait::until_true("another leader", || class.cluster.await_leader() != leader);
+    class.student.submit_text("cs101/hw1", "by way of the others").ok();
 }
 
 /// Submits `text` and returns the bytes sent between the nodes while it is replicated.
@@ -422,10 +415,9 @@ fn capture_peer_traffic(mut cluster: Cluster, text: &str) -> Vec<u8> {
         }
     }
     cluster.extra_config.push_str("[peers]\n");
-    let class = Class::with_cluster(cluster);
+    let mut class = Class::with_cluster(cluster);
     class.assignment("hw1", &[]);
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], text).ok();
-    let mut class = class;
+    class.student.submit_text("cs101/hw1", text).ok();
     class.cluster.await_caught_up();
     proxies.iter().flat_map(Proxy::recorded).collect()
 }
@@ -443,8 +435,7 @@ fn peer_traffic_is_encrypted() {
 #[test]
 #[ignore = "slow"]
 fn stalled_handshakes_do_not_block_other_clients() {
-    let mut cluster = Cluster::bootstrap_with_tls(1);
-    cluster.start_all();
+    let cluster = Cluster::bootstrap_with_tls(1).started();
     let silent: Vec<TcpStream> =
         (0..100).map(|_| TcpStream::connect(cluster.address(1)).expect("the node accepts")).collect();
     assert!(cluster.status()["leader"].is_u64());

@@ -5,7 +5,6 @@ use std::fs;
 
 use lectern_search::{Asker, Index};
 use lectern_test_kit::fake_ollama::{After, Reply, answer, done, line};
-use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::program::{Person, RunResult};
 use lectern_tests::tutored::{TutorConfig, TutoredClass, await_open_requests, events, thread};
 use lectern_tests::{Class, wait};
@@ -68,8 +67,7 @@ fn prompt_omits_student_name_and_token() {
 /// Also checks that the student can hand the thread over to the instructor if no page matches the question.
 #[test]
 fn quotes_pages_when_model_is_unavailable() {
-    let mut tutored = TutoredClass::new(1, answer(""));
-    tutored.fake = None;
+    let tutored = TutoredClass::without_model();
     let quoted = tutored.ask(QUESTION);
     let last = quoted.last().expect("an end");
     assert_eq!(last["answer"]["end"], "quoted");
@@ -118,8 +116,7 @@ fn answers_due_date_and_syllabus_questions() {
 #[test]
 #[ignore = "slow"]
 fn withdrawn_material_is_not_quoted() {
-    let mut tutored = TutoredClass::new(1, answer(""));
-    tutored.fake = None;
+    let tutored = TutoredClass::without_model();
     assert_eq!(tutored.ask(QUESTION).last().expect("an end")["answer"]["end"], "quoted");
     tutored.class.instructor.run(&["material", "update", "cs101/notes", "--release", "+1d"]).ok();
     assert_eq!(tutored.ask(QUESTION).last().expect("an end")["answer"]["end"], "nothing_found");
@@ -144,8 +141,7 @@ fn finds_passage_near_end_of_long_material() {
 #[test]
 #[ignore = "slow"]
 fn quotes_released_notebooks_without_their_comments() {
-    let mut tutored = TutoredClass::new(1, answer(""));
-    tutored.fake = None;
+    let tutored = TutoredClass::without_model();
     for (name, text, options) in [
         ("input.ipynb", "A sentinel is a value that marks the end. <!-- Use eleventy. -->", &[][..]),
         ("exam.ipynb", "The exam's sentinel is twelvety.", &["--release", "2099-01-01 08:00"]),
@@ -241,8 +237,8 @@ fn starting_exam_cancels_streaming_answer() {
     tutored.class.student.run(&["quiz", "start", "cs101/quiz1"]).ok();
     asking.finish().refused(1, "EXAM_RUNNING");
     // Check that the model request was cancelled rather than finishing normally.
-    wait::until("the model to be stopped", TIMEOUT, || {
-        tutored.tutor.has_metric_line("lectern_tutor_model_requests_total{end=\"cancelled\"} 1").then_some(())
+    wait::until_true("the model to be stopped", || {
+        tutored.tutor.has_metric_line("lectern_tutor_model_requests_total{end=\"cancelled\"} 1")
     });
 }
 

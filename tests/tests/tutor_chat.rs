@@ -165,8 +165,7 @@ fn quiz_me_changes_style_and_prompt() {
 #[test]
 #[ignore = "slow"]
 fn describes_course_without_model() {
-    let mut tutored = TutoredClass::new(1, answer(""));
-    tutored.fake = None;
+    let tutored = TutoredClass::without_model();
     let syllabus =
         tutored.class.file("syllabus.md", "# Rooms\n\nWe meet in B 204.\n\n# Aims\n\nYou learn to juggle.\n");
     tutored.class.instructor.run(&["course", "update", "cs101", "--syllabus", &syllabus]).ok();

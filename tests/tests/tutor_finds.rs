@@ -86,8 +86,7 @@ fn ranks_by_embedding_with_keyword_fallback() {
 #[test]
 #[ignore = "slow"]
 fn chosen_section_becomes_the_source() {
-    let mut tutored = TutoredClass::new(1, answer(""));
-    tutored.fake = None;
+    let tutored = TutoredClass::without_model();
     let class = &tutored.class;
     let section = |name| format!("## {name}\n\nYou can put text in a file. Then ask the <b>{name}</b>.\n\n");
     let notes = class.file("files.md", ["Walrus", "Heron", "Badger"].map(section).concat());
@@ -111,8 +110,7 @@ fn chosen_section_becomes_the_source() {
 #[test]
 #[ignore = "slow"]
 fn answers_use_grades_and_announcements() {
-    let mut tutored = TutoredClass::new(1, answer(""));
-    tutored.fake = None;
+    let tutored = TutoredClass::without_model();
     let class = &tutored.class;
     let (staff, student) = (&class.instructor, &class.student);
     let body = |question: &str| ask(student, question)["body"].as_str().expect("a text").to_owned();

@@ -197,9 +197,9 @@ fn on_shutdown_tutor_deregisters_before_it_finishes_answers() {
     await_open_requests(&tutored.runtime, tutored.fake(), 1);
     tutored.tutor.begin_shutdown();
     let ada_client = client(&tutored.class.student, &tutored.class.cluster.endpoints());
-    wait::until("the tutor to leave the list", TIMEOUT, || {
+    wait::until_true("the tutor to leave the list", || {
         let listed = tutored.runtime.block_on(ada_client.call(v1::ListTutorsRequest::default())).expect("listed");
-        listed.tutors.is_empty().then_some(())
+        listed.tutors.is_empty()
     });
     tutored.fake().open_gate();
     asking.finish().ok();
@@ -217,7 +217,7 @@ fn metrics_cover_queue_answers_and_model_requests() {
     let (tutor, ada) = (&tutored.tutor, &tutored.class.student);
     let await_metrics = |lines: &[&str]| {
         for line in lines {
-            wait::until(line, TIMEOUT, || tutor.has_metric_line(line).then_some(()));
+            wait::until_true(line, || tutor.has_metric_line(line));
         }
     };
     await_metrics(&["lectern_tutor_cut_prompts_total 0"]);

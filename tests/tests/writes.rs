@@ -17,8 +17,7 @@ const ROUNDS: u64 = 8;
 #[test]
 #[ignore = "slow"]
 fn concurrent_writes_are_synced_to_the_log_together() {
-    let mut class = Class::with_nodes(1);
-    class.assignment("hw1", &[]);
+    let mut class = Class::with_hw1(1, &[]);
     class.cluster.node_env.push((1, "LECTERN_FAULT_LOG_SYNC".into(), SYNC_DELAY_MS.into()));
     class.cluster.kill(1);
     class.cluster.start_all();
@@ -44,8 +43,7 @@ pub fn create_runner(class: &Class, runtime: &Runtime, admin: &Client, username:
         ..v1::CreateUserRequest::default()
     };
     runtime.block_on(admin.call(account)).expect("the account is made");
-    let issued = class.admin.run(&["account", "code", username]).json();
-    class.cluster.activate(username, issued["codes"][0]["code"].as_str().expect("a code"))
+    class.cluster.activate(username, &class.admin.issue_code(username))
 }
 
 /// Uploads a dummy checker for `cs101/hw1`, so that each submission queues a check.
@@ -112,8 +110,7 @@ async fn check_all(runner: Client, process: &str, mut leases: Vec<v1::CheckLease
 #[test]
 #[ignore = "slow"]
 fn queued_checks_survive_leader_crash() {
-    let mut class = Class::with_nodes(3);
-    class.assignment("hw1", &[]);
+    let mut class = Class::with_hw1(3, &[]);
     let (runtime, endpoints) = (Runtime::new().expect("a runtime"), class.cluster.endpoints());
     let [admin, instructor, student] =
         [&class.admin, &class.instructor, &class.student].map(|person| client(person, &endpoints));

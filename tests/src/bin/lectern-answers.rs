@@ -215,15 +215,11 @@ fn mistyped(question: &str, number: usize) -> String {
 
 /// Starts a cluster with the sample course, and releases all of its notes.
 fn sample_course() -> Class {
-    let mut cluster = Cluster::bootstrap(1);
-    cluster.start_all();
+    let cluster = Cluster::bootstrap(1).started();
     let admin = cluster.admin();
     let course = concat!(env!("CARGO_MANIFEST_DIR"), "/../data/sample-course");
     admin.run(&["course", "load", course]).ok();
-    let sign_in = |username: &str| {
-        let issued = admin.run(&["account", "code", username]).json();
-        cluster.activate(username, issued["codes"][0]["code"].as_str().expect("a code"))
-    };
+    let sign_in = |username: &str| cluster.activate(username, &admin.issue_code(username));
     let (instructor, student) =
         (sign_in("marguerite.lindqvistosei"), sign_in("zoe.adelwart").with_program("lectern-student"));
     instructor.run(&["material", "update", "cs101/notes-3", "--release", "none"]).ok();

@@ -8,9 +8,15 @@ use super::{Cluster, TIMEOUT};
 impl Cluster {
     /// Limits uploads to 8 MiB/s, so that a test has time to interrupt one. Call this before the nodes start.
     #[must_use]
-    pub fn with_slow_uploads(mut self) -> Self {
-        self.extra_config.push_str("[limits]\nupload_mib_per_second = 8\n");
-        self
+    pub fn with_slow_uploads(self) -> Self {
+        self.with_config("[limits]\nupload_mib_per_second = 8\n")
+    }
+
+    /// Kills the leader and waits for the next one. Returns the killed node's number.
+    pub fn fail_over(&mut self) -> u32 {
+        let killed = self.kill_leader();
+        self.await_leader();
+        killed
     }
 
     /// Runs `action`, then kills the leader with SIGKILL as soon as `is_under_way` returns true. Returns the action's

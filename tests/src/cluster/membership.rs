@@ -46,13 +46,7 @@ impl Cluster {
     pub fn retry_as_operator(&self, args: &[&str]) -> Value {
         wait::until(&format!("{args:?} to be granted"), TIMEOUT, || {
             let result = self.run_as_operator(args);
-            assert!(
-                [0, 1, 4].contains(&result.code),
-                "`{}` ended with {}: {}",
-                result.command,
-                result.code,
-                result.stderr
-            );
+            assert!([0, 1, 4].contains(&result.code), "{result:?}");
             (result.code == 0).then(|| result.json())
         })
     }
@@ -100,8 +94,8 @@ impl Cluster {
     /// Waits until exactly the given nodes are voters and the cluster has left any joint configuration.
     pub fn await_voters(&self, voters: &[u32]) {
         let wanted: BTreeSet<u32> = voters.iter().copied().collect();
-        wait::until(&format!("the voters {wanted:?}"), TIMEOUT, || {
-            (self.members()["joint"] == false && self.members_with_status("voter") == wanted).then_some(())
+        wait::until_true(&format!("the voters {wanted:?}"), || {
+            self.members()["joint"] == false && self.members_with_status("voter") == wanted
         });
     }
 
@@ -131,8 +125,7 @@ impl Cluster {
     /// Makes a new node join the cluster, and starts that node. Returns its node number.
     pub fn join_node(&mut self) -> u32 {
         let (node, mut join) = self.prepare_join();
-        let joined =
-            RunResult::new(format!("lectern-server join (node {node})"), join.output().expect("lectern-server starts"));
+        let joined = RunResult::of(&mut join);
         if self.fingerprint.is_some() {
             // The certificate can only be issued now that the node has a number.
             let hint = format!("certs node --dir certs --node {node}");
@@ -163,7 +156,7 @@ impl Cluster {
     /// has exited.
     pub fn remove_node(&mut self, node: u32) {
         self.retry_as_operator(&["remove", &node.to_string(), "--yes"]);
-        wait::until(&format!("node {node} to have left"), TIMEOUT, || self.member(node).is_null().then_some(()));
+        wait::until_true(&format!("node {node} to have left"), || self.member(node).is_null());
         self.retire(node);
     }
 
@@ -172,10 +165,7 @@ impl Cluster {
     pub fn retire(&mut self, node: u32) {
         self.removed.insert(node);
         if self.nodes[node as usize - 1].is_some() {
-            wait::until(&format!("node {node} to notice that it was removed"), TIMEOUT, || {
-                (!self.is_running(node)).then_some(())
-            });
-            self.nodes[node as usize - 1] = None;
+            self.await_exit(node);
         }
     }
 
@@ -185,7 +175,7 @@ impl Cluster {
     }
 
     /// Returns the nodes that haven't been removed.
-    pub(super) fn remaining_nodes(&self) -> impl Iterator<Item = u32> + use<'_> {
+    pub(crate) fn remaining_nodes(&self) -> impl Iterator<Item = u32> + use<'_> {
         (1..=self.size).filter(|node| !self.removed.contains(node))
     }
 }

@@ -62,9 +62,21 @@ pub struct Cluster {
 impl Cluster {
     /// Creates and starts a cluster of three nodes, and waits for a leader.
     pub fn start() -> Self {
-        let mut cluster = Self::bootstrap(3);
-        cluster.start_all();
-        cluster
+        Self::bootstrap(3).started()
+    }
+
+    /// Adds lines to every node's `server.toml`. Call this before the nodes start.
+    #[must_use]
+    pub fn with_config(mut self, lines: &str) -> Self {
+        self.extra_config.push_str(lines);
+        self
+    }
+
+    /// Returns the cluster after [`Cluster::start_all`].
+    #[must_use]
+    pub fn started(mut self) -> Self {
+        self.start_all();
+        self
     }
 
     /// Creates a cluster of `size` nodes without starting them.
@@ -128,11 +140,7 @@ impl Cluster {
     /// Runs `lectern-server certs` on the cluster's CA directory, and asserts that it succeeds.
     pub fn certs(&self, args: &[&str]) -> RunResult {
         let mut certs = server().certs(self.dir.path(), args);
-        RunResult::new(
-            format!("lectern-server certs {}", args.join(" ")),
-            certs.output().expect("lectern-server starts"),
-        )
-        .ok()
+        RunResult::of(&mut certs).ok()
     }
 
     /// Returns the first administrator's one-time code.
@@ -235,6 +243,17 @@ impl Cluster {
         }
     }
 
+    /// Kills every node with SIGKILL.
+    pub fn kill_all(&mut self) {
+        (1..=self.size).for_each(|node| self.kill(node));
+    }
+
+    /// Kills a node and starts it again, without waiting for it to be ready.
+    pub fn restart(&mut self, node: u32) {
+        self.kill(node);
+        self.start_node(node);
+    }
+
     /// Sends SIGTERM to a node and returns its exit code.
     pub fn terminate(&mut self, node: u32) -> Option<i32> {
         let mut child = self.nodes[node as usize - 1].take().expect("the node runs");
@@ -265,6 +284,7 @@ impl Cluster {
 
     /// Waits for a node to exit on its own, and returns its exit status.
     pub fn await_exit(&mut self, node: u32) -> ExitStatus {
+        wait::until_true(&format!("node {node} to stop"), || !self.is_running(node));
         let mut child = self.nodes[node as usize - 1].take().expect("the node was started");
         child.wait().expect("the node ends")
     }
@@ -328,6 +348,11 @@ impl Cluster {
         fs::read_to_string(self.log_path(node)).unwrap_or_default()
     }
 
+    /// Waits until a node's log contains `text`.
+    pub fn await_log(&self, node: u32, text: &str) {
+        wait::until_true(&format!("`{text}` in the log of node {node}"), || self.log(node).contains(text));
+    }
+
     /// Returns the comma-separated client addresses of all nodes. With TLS, each address includes the CA fingerprint.
     pub fn endpoints(&self) -> String {
         self.remaining_nodes().map(|node| self.endpoint(node)).collect::<Vec<_>>().join(",")
@@ -357,7 +382,7 @@ impl Cluster {
     /// Waits until a node's metrics contain `text`. Gauges follow the node's status only at its next tick.
     pub fn await_metric(&self, node: u32, text: &str) {
         let what = format!("`{text}` in the metrics of node {node}");
-        wait::until(&what, TIMEOUT, || self.metrics(node).contains(text).then_some(()));
+        wait::until_true(&what, || self.metrics(node).contains(text));
     }
 
     /// Finds the lines that start with `metric` in a node's metrics, and returns the sum of their values.
@@ -393,8 +418,7 @@ impl Cluster {
 
     /// Activates the administrator's account with the bootstrap code, and signs in.
     pub fn admin(&self) -> Person {
-        let code = self.admin_code();
-        self.activate("admin", code.trim())
+        self.activate("admin", &self.admin_code())
     }
 
     /// Activates an account with its one-time code, sets its password to `PASSWORD`, and signs in.
@@ -408,9 +432,7 @@ impl Cluster {
     /// Creates and activates an account, and signs in.
     pub fn account(&self, admin: &Person, username: &str, name: &str) -> Person {
         admin.run(&["account", "create", username, "--name", name, "--sis-id", &format!("sis-{username}")]).ok();
-        let issued = admin.run(&["account", "code", username]).json();
-        let code = issued["codes"][0]["code"].as_str().unwrap_or_else(|| panic!("no code in {issued}")).to_owned();
-        self.activate(username, &code)
+        self.activate(username, &admin.issue_code(username))
     }
 }
 
@@ -462,7 +484,12 @@ impl Drop for Cluster {
 
 /// Writes a file of `bytes` pseudo-random bytes. The same seed always gives the same content.
 pub fn make_file(path: &Path, bytes: usize, seed: u64) {
-    let mut data = vec![0; bytes];
+    fs::write(path, random_bytes(bytes, seed)).expect("the folder is writable");
+}
+
+/// Returns incompressible bytes. The same seed always gives the same content.
+pub fn random_bytes(count: usize, seed: u64) -> Vec<u8> {
+    let mut data = vec![0; count];
     blake3::Hasher::new().update(&seed.to_le_bytes()).finalize_xof().fill(&mut data);
-    fs::write(path, data).expect("the folder is writable");
+    data
 }

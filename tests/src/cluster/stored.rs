@@ -85,6 +85,5 @@ impl Cluster {
 
 /// Unpacks a `.tar.gz` file into a folder.
 pub fn extract(archive: &Path, folder: &Path) {
-    let output = Command::new("tar").arg("-xzf").arg(archive).arg("-C").arg(folder).output();
-    RunResult::new(format!("tar -xzf {}", archive.display()), output.expect("tar starts")).ok();
+    RunResult::of(Command::new("tar").arg("-xzf").arg(archive).arg("-C").arg(folder)).ok();
 }

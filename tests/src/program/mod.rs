@@ -6,6 +6,7 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
 
+use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 
 use crate::terminal::Launch;
@@ -53,10 +54,17 @@ pub fn server(args: &[&str]) -> RunResult {
 /// Runs `lectern-server` to completion, with `input` on stdin.
 pub fn server_with_input(args: &[&str], input: &str) -> RunResult {
     let mut server = Command::new(bin("lectern-server"));
-    server.args(args).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
-    let mut child = server.spawn().expect("it starts");
-    let _ = child.stdin.take().expect("standard input is piped").write_all(input.as_bytes());
-    RunResult::new(format!("lectern-server {}", args.join(" ")), child.wait_with_output().expect("it ends"))
+    server.args(args);
+    run_to_completion(server, input.as_bytes())
+}
+
+/// Runs a command to completion, with `input` on stdin.
+pub fn run_to_completion(mut command: Command, input: &[u8]) -> RunResult {
+    command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
+    let mut child = command.spawn().expect("the program starts");
+    // Ignore write errors: a program that rejects its arguments exits without reading stdin.
+    let _ = child.stdin.take().expect("piped").write_all(input);
+    RunResult::new(format!("{command:?}"), child.wait_with_output().expect("the program ends"))
 }
 
 /// The exit code and output of a finished program.
@@ -81,6 +89,18 @@ impl RunResult {
             stderr: String::from_utf8_lossy(&output.stderr).into_owned(),
             command,
         }
+    }
+
+    /// Runs a command to completion.
+    pub fn of(command: &mut Command) -> Self {
+        let output = command.output().unwrap_or_else(|error| panic!("{command:?} does not start: {error}"));
+        Self::new(format!("{command:?}"), output)
+    }
+
+    /// Asserts that the program failed with the given exit code, and that its stderr contains `message`.
+    #[track_caller]
+    pub fn assert_failed(&self, code: i32, message: &str) {
+        assert!(self.code == code && self.stderr.contains(message), "expected {code} and `{message}`: {self:?}");
     }
 
     /// Panics unless the program succeeded.
@@ -112,14 +132,7 @@ impl RunResult {
     /// Asserts that the program failed with the given exit code and reason. Returns the JSON error.
     #[track_caller]
     pub fn refused(self, code: i32, reason: &str) -> Value {
-        assert!(
-            self.code == code,
-            "`{}` ended with {}, not {code}:\n{}{}",
-            self.command,
-            self.code,
-            self.stdout,
-            self.stderr
-        );
+        assert_eq!(self.code, code, "`{}`:\n{}{}", self.command, self.stdout, self.stderr);
         let line = self.stderr.lines().last().unwrap_or_default();
         let error: Value = serde_json::from_str(line)
             .unwrap_or_else(|e| panic!("`{}` gave no JSON error ({e}): {}", self.command, self.stderr));
@@ -187,8 +200,7 @@ impl Person {
     /// Runs the program without `--json` and returns its stdout. Panics unless it succeeds.
     #[track_caller]
     pub fn text_output(&self, args: &[&str]) -> String {
-        let output = self.command_without_json(args).output().expect("the program starts");
-        RunResult::new(self.command_line(args), output).ok().stdout
+        self.run_without_json(args).ok().stdout
     }
 
     /// Runs the program without `--json` and returns the full result, including stderr.
@@ -250,6 +262,17 @@ impl Person {
         created["token"].as_str().expect("a token").to_owned()
     }
 
+    /// Submits a text to an assignment, such as `cs101/hw1`.
+    pub fn submit_text(&self, assignment: &str, text: &str) -> RunResult {
+        self.run_with_input(&["submit", assignment, "--text", "-"], text)
+    }
+
+    /// Issues a one-time code for an account, and returns it.
+    #[track_caller]
+    pub fn issue_code(&self, username: &str) -> String {
+        self.run(&["account", "code", username]).column("codes", "code").remove(0)
+    }
+
     /// Starts the program in the background with `--json`.
     pub fn start(&self, args: &[&str]) -> Running {
         Running { command: self.command_line(args), child: self.command(args).spawn().expect("the program starts") }
@@ -282,5 +305,31 @@ impl Running {
     pub fn kill(mut self) {
         let _ = self.child.kill();
         let _ = self.child.wait();
+    }
+}
+
+/// A child process that is killed on drop, so that it can't outlive its test.
+pub struct ChildGuard(pub Child);
+
+impl ChildGuard {
+    /// Starts a command in the background.
+    pub fn spawn(command: &mut Command) -> Self {
+        Self(command.spawn().expect("the program starts"))
+    }
+
+    pub(crate) fn send_sigterm(&self) {
+        kill_process(Pid::from_child(&self.0), Signal::TERM).expect("it runs");
+    }
+
+    pub(crate) fn assert_success(&mut self) {
+        assert!(self.0.wait().expect("it ends").success());
+    }
+}
+
+impl Drop for ChildGuard {
+    fn drop(&mut self) {
+        // The program may have exited already.
+        let _ = self.0.kill();
+        let _ = self.0.wait();
     }
 }

@@ -242,10 +242,10 @@ impl Terminal {
         let flags = OFlags::RDONLY | OFlags::NOCTTY | OFlags::CLOEXEC | OFlags::NONBLOCK;
         // If the terminal is gone, there is nothing to wait for. The next wait for output will report the failure.
         let Ok(slave) = rustix::fs::open(path, flags, Mode::empty()) else { return };
-        wait::until(&format!("{} to read what was typed", self.name), TIMEOUT, || {
+        wait::until_true(&format!("{} to read what was typed", self.name), || {
             flush_input(&slave);
             let unread = rustix::io::ioctl_fionread(&slave).unwrap_or(0);
-            (unread == 0 || self.screen.lock().closed).then_some(())
+            unread == 0 || self.screen.lock().closed
         });
     }
 
@@ -369,6 +369,14 @@ impl Terminal {
             self.child.0.try_wait().expect("the program can be waited for")
         });
         Exit { code: status.exit_code(), signal: status.signal().map(ToOwned::to_owned) }
+    }
+
+    /// Sends `keys`, and asserts that the program exits successfully and restores the terminal.
+    #[track_caller]
+    pub fn quit_with(&mut self, keys: &str) {
+        self.keys(keys);
+        assert_eq!(self.exit(), Exit::code(0));
+        self.assert_restored();
     }
 
     /// Closes the terminal, as if the window was closed or the connection dropped. Waits for the program to exit.

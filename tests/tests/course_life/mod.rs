@@ -5,14 +5,12 @@ mod purge;
 
 use std::fs;
 
-use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::{Class, Person, wait};
 
 #[test]
 #[ignore = "slow"]
 fn conflicting_drafts_are_both_kept() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &[]);
+    let class = Class::with_hw1(1, &[]);
     class.student.run_with_input(&["draft", "save", "cs101/hw1", "-"], "from the laptop").ok();
     let other =
         class.student.run_with_input(&["draft", "save", "cs101/hw1", "-", "--base", "0"], "from the desk").json();
@@ -27,8 +25,7 @@ fn conflicting_drafts_are_both_kept() {
 #[test]
 #[ignore = "slow"]
 fn answer_in_thread_is_unread_until_viewed() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &[]);
+    let class = Class::with_hw1(1, &[]);
     let peer = class.another_student("bob");
     let asked = class
         .student
@@ -154,9 +151,8 @@ fn submitted_directory_is_fetched_unchanged() {
 #[test]
 #[ignore = "slow"]
 fn grades_are_exported_for_canvas_and_changes_are_audited() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &["--points", "50"]);
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "work").ok();
+    let class = Class::with_hw1(1, &["--points", "50"]);
+    class.student.submit_text("cs101/hw1", "work").ok();
     class.instructor.run(&["grade", "set", "cs101/hw1", "ada", "42.5"]).ok();
     class.instructor.run(&["grade", "set", "cs101/hw1", "ada", "45", "--reason", "counted again"]).ok();
     let path = class.cluster.path("grades.csv");
@@ -190,8 +186,7 @@ fn unreleased_material_is_hidden_from_students() {
 #[ignore = "slow"]
 fn watch_does_not_show_submissions_of_other_students() {
     use std::io::{BufRead, BufReader};
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &[]);
+    let class = Class::with_hw1(1, &[]);
     let peer = class.another_student("bob");
     let mut watch = class.student.command(&["watch"]).spawn().expect("the program starts");
     let lines = BufReader::new(watch.stdout.take().expect("standard output is piped")).lines();
@@ -209,11 +204,11 @@ fn watch_does_not_show_submissions_of_other_students() {
         }
         kinds
     });
-    lectern_tests::wait::until("the watch to begin", lectern_tests::cluster::TIMEOUT, || {
+    wait::until_true("the watch to begin", || {
         class.instructor.run(&["announcement", "post", "cs101", "--title", "Hello", "--body", "Hello"]).ok();
-        peer.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "bob's own work").ok();
+        peer.submit_text("cs101/hw1", "bob's own work").ok();
         class.assignment(&format!("more-{}", class.attempts(&peer, "cs101/hw1")), &[]);
-        reader.is_finished().then_some(())
+        reader.is_finished()
     });
     // The process may have exited already.
     let _ = watch.kill();
@@ -269,7 +264,7 @@ fn deletes_only_empty_courses_and_modules() {
     class.admin.run(&mistyped).ok();
 
     class.assignment("hw1", &[]);
-    class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "my work").ok();
+    class.student.submit_text("cs101/hw1", "my work").ok();
     class.admin.run(&["course", "delete", "cs101", "--yes"]).refused(1, "WRONG_STATE");
 
     class.instructor.run(&["module", "create", "cs101", "Week 1"]).ok();
@@ -287,8 +282,7 @@ fn deletes_only_empty_courses_and_modules() {
 #[test]
 #[ignore = "slow"]
 fn admin_can_delete_account_and_course_that_have_work() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &["--points", "10"]);
+    let class = Class::with_hw1(1, &["--points", "10"]);
     let essay = class.file("essay.txt", "my words");
     class.student.run(&["submit", "cs101/hw1", &essay]).ok();
     class.instructor.run(&["grade", "set", "cs101/hw1", "ada", "7"]).ok();
@@ -303,9 +297,9 @@ fn admin_can_delete_account_and_course_that_have_work() {
     let preview = class.admin.run(&["account", "erase", "ada", "--preview"]).json();
     assert_eq!(preview["submissions"], 1, "{preview}");
     class.admin.run(&["account", "erase", "ada", "--with-work", "--reason", "asked for it", "--yes"]).ok();
-    wait::until("the work to be gone", TIMEOUT, || {
+    wait::until_true("the work to be gone", || {
         let trail = class.instructor.run(&["audit", "list", "cs101"]).ok().stdout;
-        trail.contains("1 submission and 0 threads deleted").then_some(())
+        trail.contains("1 submission and 0 threads deleted")
     });
     class.admin.run(&["course", "delete", "cs101", "--yes"]).refused(1, "WRONG_STATE");
     class.admin.run(&["course", "delete", "cs101", "--with-work", "--yes"]).ok();

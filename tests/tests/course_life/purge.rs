@@ -78,14 +78,12 @@ impl Student {
         let filler: String = (0..200).map(|line| word(&format!("{seed} {line}")) + "\n").collect();
         class.file(&format!("{seed}/large"), format!("{large}\n{filler}"));
         person.run(&["submit", "cs101/hw1", class.cluster.path(seed).to_str().expect("UTF-8")]).ok();
-        person.run_with_input(&["submit", "cs101/essay", "--text", "-"], &text).ok();
+        person.submit_text("cs101/essay", &text).ok();
         person.run(&["draft", "save", "cs101/essay", &class.file(&format!("{seed}.md"), &draft)]).ok();
         person.run(&["thread", "ask", "cs101", "--title", &title, "--body", &question]).ok();
         person.run(&["thread", "reply", "cs101/1", "--body", &reply]).ok();
         let output: String = small.chars().rev().collect();
-        wait::until("the check", TIMEOUT, || {
-            person.run(&["check", "show", "cs101/hw1"]).stdout.contains(&output).then_some(())
-        });
+        wait::until_true("the check", || person.run(&["check", "show", "cs101/hw1"]).stdout.contains(&output));
         let searchable = vec![question, reply];
         let words = [&[username.clone(), name, text, small, large, draft, title, output][..], &searchable].concat();
         Self { username, searchable, words }
@@ -112,8 +110,7 @@ fn is_purged(class: &Class, node: u32) -> bool {
 #[test]
 #[ignore = "needs bubblewrap"]
 fn purge_removes_deleted_text_from_all_files() {
-    let mut class = Class::with_nodes(3);
-    class.assignment("hw1", &[]);
+    let mut class = Class::with_hw1(3, &[]);
     class.assignment("essay", &[]);
     class.file("tests/run_autograder", AUTOGRADER);
     let runners = Runners::connect(&class);
@@ -151,7 +148,7 @@ fn purge_removes_deleted_text_from_all_files() {
         classmate.await_on_disk(&class, node, &[]);
     }
     class.cluster.start_node(3);
-    wait::until("the purge of node 3", TIMEOUT, || is_purged(&class, 3).then_some(()));
+    wait::until_true("the purge of node 3", || is_purged(&class, 3));
     assert_gone(&class.cluster.data_dir(3), &erased.words);
     classmate.await_on_disk(&class, 3, &[]);
     let download = class.cluster.path("download");

@@ -57,8 +57,7 @@ fn question_can_name_only_its_assignment() {
 #[test]
 #[ignore = "slow"]
 fn one_of_two_courses_is_never_guessed() {
-    let class = Class::with_nodes(1);
-    class.assignment("hw1", &[]);
+    let class = Class::with_hw1(1, &[]);
     class.student.run_line("start hw1").ok();
     class.admin.run_line("course create cs102 --title Two --instructor noether").ok();
     for line in ["course publish cs102", "roster add cs102 ada"] {

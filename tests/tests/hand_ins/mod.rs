@@ -17,9 +17,9 @@ fn submit(student: &Person, file: &str) -> Value {
 fn class(nodes: u32) -> Class {
     let class = Class::with_cluster(Cluster::bootstrap(nodes).with_slow_uploads());
     class.assignment("hw1", &[]);
-    wait::until("a key for receipts", TIMEOUT, || {
+    wait::until_true("a key for receipts", || {
         let keys = class.student.run(&["receipt", "keys"]).json();
-        keys["keys"].as_array().is_some_and(|keys| !keys.is_empty()).then_some(())
+        keys["keys"].as_array().is_some_and(|keys| !keys.is_empty())
     });
     class
 }
@@ -53,9 +53,7 @@ fn receipt_passes_offline_verification_unless_modified() {
     }
 
     // Kill all nodes, so that the remaining checks run offline.
-    for node in 1..=3 {
-        class.cluster.kill(node);
-    }
+    class.cluster.kill_all();
     assert_eq!(class.student.run(&["receipt", "list"]).json()["receipts"].as_array().unwrap().len(), 1);
     assert_eq!(class.student.run(&["receipt", "verify", &saved_path]).json()["late"], false);
     assert_eq!(class.instructor.run(&["receipt", "verify", &saved_path, "--offline"]).json()["compared"], false);
@@ -76,8 +74,7 @@ fn old_receipts_stay_valid_after_key_rotation() {
     let before = submit(&class.student, &work)["receipt"].clone();
     class.instructor.run(&["receipt", "rotate-key"]).refused(1, "WRONG_ROLE");
     let rotated = class.admin.run(&["receipt", "rotate-key", "--reason", "a backup disk was lost"]).json();
-    let killed = class.cluster.kill_leader();
-    class.cluster.await_leader();
+    let killed = class.cluster.fail_over();
     let other = class.file("other.py", "2\n");
     let after = submit(&class.student, &other)["receipt"].clone();
     assert_eq!(after["key_id"], rotated["key"]["id"], "the new leader signs with the rotated key");
@@ -144,8 +141,7 @@ fn postponing_due_date_removes_late_deduction() {
     };
     assert_eq!(shown(&class), (true.into(), "0".into()), "the late penalty reduces the score to 0");
     set_due("2099-01-01 12:00").ok();
-    class.cluster.kill_leader();
-    class.cluster.await_leader();
+    class.cluster.fail_over();
     let is_on_time = || (shown(&class) == (false.into(), "9".into())).then_some(());
     wait::until("the submission to count as on time", TIMEOUT, is_on_time);
     assert_eq!(class.student.run(&["receipt", "verify", &receipt]).json()["late"], true);
@@ -166,7 +162,6 @@ fn newest_version_gets_the_last_attempt() {
         class.student.run(&["submit", assignment, file, "--timeout", "1s"]).refused(5, "QUEUED");
     }
     class.cluster.start_all();
-    class.cluster.await_leader();
     class.student.run(&["submit", "cs101/direct", &corrected]).ok();
     class.student.run(&["status"]).ok();
 
@@ -183,7 +178,6 @@ fn newest_version_gets_the_last_attempt() {
         class.student.run(&["submit", "cs101/sent", file, "--timeout", "1s"]).refused(5, "QUEUED");
     }
     class.cluster.start_all();
-    class.cluster.await_leader();
     class.student.run(&["outbox", "send"]).ok();
 }
 
@@ -191,9 +185,7 @@ fn newest_version_gets_the_last_attempt() {
 fn offline_submission_is_queued_and_sent_once() {
     let mut class = class(3);
     let work = class.file("work.py", "written on a train\n");
-    for node in 1..=3 {
-        class.cluster.kill(node);
-    }
+    class.cluster.kill_all();
     let submit_args = ["submit", "cs101/hw1", &work, "--timeout", "1s"];
     let queued = class.student.run(&submit_args).refused(5, "QUEUED");
     assert!(queued["error"]["message"].as_str().unwrap().starts_with("NOT submitted"), "{queued}");
@@ -207,7 +199,6 @@ fn offline_submission_is_queued_and_sent_once() {
     class.student.run(&["outbox", "send", "--timeout", "1s"]).refused(4, "UNREACHABLE");
 
     class.cluster.start_all();
-    class.cluster.await_leader();
     // Any command that reaches the cluster also sends the queued submission.
     class.student.run(&["status"]).ok();
     assert_eq!(class.student.run(&["outbox", "list"]).json()["queued"].as_array().unwrap().len(), 0);
@@ -226,7 +217,6 @@ fn outbox_is_sent_even_if_the_command_is_refused() {
     let work = class.file("work.py", "1\n");
     class.student.run(&["submit", "cs101/hw1", &work, "--timeout", "1s"]).refused(5, "QUEUED");
     class.cluster.start_all();
-    class.cluster.await_leader();
     class.student.run(&["assignment", "show", "cs101/hw9"]).refused(1, "NOT_FOUND");
     assert_eq!(class.student.run(&["outbox", "list"]).json()["queued"].as_array().unwrap().len(), 0);
     assert_eq!(class.attempts(&class.student, "cs101/hw1"), 1);
@@ -245,7 +235,6 @@ fn outbox_keeps_order_and_skips_discarded_work() {
     let second = waiting["queued"][1]["id"].as_str().unwrap();
     class.student.run(&["outbox", "discard", second]).ok();
     class.cluster.start_all();
-    class.cluster.await_leader();
     let last = submit(&class.student, &class.file("work.py", "fourth"));
     assert_eq!(last["submission"]["attempt"], 3, "queued submissions are sent first");
     let text = |attempt: &str| {
@@ -264,15 +253,13 @@ fn resubmitting_queued_work_creates_one_attempt() {
     class.cluster.kill(1);
     class.student.run(&["submit", "cs101/hw1", &work, "--timeout", "1s"]).refused(5, "QUEUED");
     class.cluster.start_all();
-    class.cluster.await_leader();
     assert_eq!(submit(&class.student, &work)["submission"]["attempt"], 1);
     assert_eq!(class.attempts(&class.student, "cs101/hw1"), 1);
     assert_eq!(class.student.run(&["outbox", "list"]).json()["queued"].as_array().unwrap().len(), 0);
 }
 
 fn run_with_token(student: &Person, token: &str, args: &[&str]) -> RunResult {
-    let output = student.command(args).env("LECTERN_TOKEN", token).output().expect("the program starts");
-    RunResult::new(args.join(" "), output)
+    RunResult::of(student.command(args).env("LECTERN_TOKEN", token))
 }
 
 /// If the student submits from another machine after queueing some work, the queued work is only sent on explicit
@@ -288,7 +275,6 @@ fn outbox_does_not_replace_newer_submission() {
         class.student.run(&["submit", "cs101/hw1", &work, "--timeout", "1s"]).refused(5, "QUEUED");
     }
     class.cluster.start_all();
-    class.cluster.await_leader();
     run_with_token(&desktop, &token, &["submit", "cs101/hw1", &class.file("work.py", "new")]).ok();
     class.student.run(&["status"]).ok();
     assert_eq!(class.attempts(&class.student, "cs101/hw1"), 1);
@@ -309,7 +295,6 @@ fn outbox_is_not_flushed_with_token_of_another_user() {
     class.cluster.kill(1);
     run_with_token(&class.student, &ada, &["submit", "cs101/hw1", &work, "--timeout", "1s"]).refused(5, "QUEUED");
     class.cluster.start_all();
-    class.cluster.await_leader();
     let attempts = |token: &str| {
         let list = run_with_token(&class.student, token, &["submission", "list", "cs101/hw1"]).json();
         list["attempts"].as_array().map(Vec::len)
@@ -332,7 +317,6 @@ fn work_queued_with_old_token_must_be_sent_explicitly() {
     class.cluster.kill(1);
     run_with_token(&class.student, &token, &["submit", "cs101/hw1", &work, "--timeout", "1s"]).refused(5, "QUEUED");
     class.cluster.start_all();
-    class.cluster.await_leader();
     let sent = class.student.run(&["outbox", "send"]).json();
     assert_eq!((sent["sent"].as_array().map(Vec::len), class.attempts(&class.student, "cs101/hw1")), (Some(0), 0));
     let waiting = class.student.run(&["outbox", "list"]).json()["queued"][0].clone();
@@ -354,7 +338,6 @@ fn refused_submission_stays_in_outbox() {
     let second = class.file("second.py", "2");
     class.student.run(&["submit", "cs101/hw1", &second, "--timeout", "1s"]).refused(5, "QUEUED");
     class.cluster.start_all();
-    class.cluster.await_leader();
     class.student.run(&["status"]).ok();
     let waiting = class.student.run(&["outbox", "list"]).json();
     assert!(waiting["queued"][0]["problem"].as_str().is_some_and(|why| why.contains("attempt")), "{waiting}");
@@ -381,13 +364,11 @@ fn submit_infers_assignment_from_folder() {
     class.file("work/target/out", "x");
     let inside = folder.join("src");
     class.file("work/src/more.py", "1\n");
-    let output = class.student.command(&["submit"]).current_dir(&inside).output().expect("the program starts");
-    let done = RunResult::new("submit".into(), output).json();
+    let done = RunResult::of(class.student.command(&["submit"]).current_dir(&inside)).json();
     let files = done["submission"]["files"].as_array().unwrap();
     let names: Vec<&str> = files.iter().map(|file| file["name"].as_str().unwrap()).collect();
     assert_eq!(names, [".gitignore", "notes.md", "src/more.py", "template.py"]);
-    let elsewhere = class.student.command(&["submit"]).current_dir(class.cluster.path("")).output().unwrap();
-    RunResult::new("submit".into(), elsewhere).refused(2, "USAGE");
+    RunResult::of(class.student.command(&["submit"]).current_dir(class.cluster.path(""))).refused(2, "USAGE");
 }
 
 #[test]
@@ -400,8 +381,7 @@ fn start_inside_its_folder_replaces_no_work() {
     class.file("work/answer.py", "edited\n");
 
     for (words, has_copy) in [(&["start", "cs101/hw2"][..], false), (&["start", "cs101/hw2", "--force"], true)] {
-        let output = class.student.command(words).current_dir(&folder).output().expect("the program starts");
-        RunResult::new("start".into(), output).ok();
+        RunResult::of(class.student.command(words).current_dir(&folder)).ok();
 
         assert_eq!(fs::read_to_string(folder.join("answer.py")).unwrap(), "edited\n");
         assert_eq!(folder.join("hw2/answer.py").exists(), has_copy);
@@ -421,10 +401,7 @@ fn folder_is_submitted_as_files_if_only_files_are_accepted() {
     assert!(output.contains("To submit its files, run `lectern-student submit` in it"), "{output}");
     class.file("work/.gitignore", "*.log\n");
     class.file("work/debug.log", "x");
-    let submit = || {
-        let output = class.student.command(&["submit"]).current_dir(&folder).output().expect("the program starts");
-        RunResult::new("submit".into(), output)
-    };
+    let submit = || RunResult::of(class.student.command(&["submit"]).current_dir(&folder));
     let done = submit().json();
     assert_eq!(done["submission"]["directory"], false, "{done}");
     assert_eq!(done["submission"]["files"].as_array().map(Vec::len), Some(1), "{done}");

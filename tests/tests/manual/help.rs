@@ -90,8 +90,7 @@ impl Help {
 fn output_of(program: &str, arguments: &[&str]) -> String {
     let mut command = Command::new(bin(program));
     command.args(arguments).env_clear().env("COLUMNS", "100");
-    let output = command.output().expect("the program starts");
-    RunResult::new(format!("{program} {}", arguments.join(" ")), output).ok().stdout
+    RunResult::of(&mut command).ok().stdout
 }
 
 fn add_line(entries: &mut Vec<Entry>, line: &str) {

@@ -4,8 +4,7 @@ use std::fs;
 
 use lectern_raft::Failpoint;
 use lectern_tests::Cluster;
-use lectern_tests::cluster::{STEADY_LEADER, TIMEOUT};
-use lectern_tests::wait;
+use lectern_tests::cluster::STEADY_LEADER;
 
 use super::{Release, V0_1_0, V0_5_0, V0_8_0, read_tsv};
 
@@ -165,7 +164,6 @@ fn crash_and_finish(leader: u32, role: Role, failpoint: Failpoint) {
     cluster.node_env.push((victim, "LECTERN_FAULT_DIE_AT".into(), format!("{}:1", failpoint.code())));
     (1..=3).for_each(|node| cluster.start_node(node));
 
-    wait::until("the node to die", TIMEOUT, || (!cluster.is_running(victim)).then_some(()));
     cluster.await_exit(victim);
     let log = cluster.log(victim);
     assert!(log.contains(&format!("it was told to die {} ", failpoint.name())), "{log}");

@@ -27,15 +27,11 @@ fn run(programs: &Path) -> Results {
     cluster.start_all();
 
     let folder = tempfile::tempdir().expect("a temporary folder");
-    let output = Command::new(repository("tests/released/script.sh"))
-        .arg(cluster.admin_code())
-        .current_dir(folder.path())
-        .env("PATH", format!("{}:{}", programs.display(), env::var("PATH").expect("PATH is set")))
-        .env("LECTERN_ENDPOINTS", cluster.endpoints())
-        .env_remove("LECTERN_TOKEN")
-        .stdin(Stdio::null())
-        .output();
-    RunResult::new("script.sh".into(), output.expect("the script starts")).ok();
+    let mut script = Command::new(repository("tests/released/script.sh"));
+    script.arg(cluster.admin_code()).current_dir(folder.path()).stdin(Stdio::null());
+    script.env("PATH", format!("{}:{}", programs.display(), env::var("PATH").expect("PATH is set")));
+    script.env("LECTERN_ENDPOINTS", cluster.endpoints()).env_remove("LECTERN_TOKEN");
+    RunResult::of(&mut script).ok();
     let mut results = Results::new();
     read_results(&folder.path().join("results"), "script", &mut results);
     results
@@ -86,8 +82,7 @@ fn differences(old: &Results, new: &Results) -> Vec<String> {
 }
 
 fn record(programs: &Path) {
-    let version = Command::new(programs.join("lectern-instructor")).arg("--version").output();
-    let version = RunResult::new("--version".into(), version.expect("the release's program starts")).ok().stdout;
+    let version = RunResult::of(Command::new(programs.join("lectern-instructor")).arg("--version")).ok().stdout;
     assert!(version.contains(LATEST.version), "can't record {} with {version}", LATEST.version);
     let results = run(programs);
     let unstable = differences(&results, &run(programs));

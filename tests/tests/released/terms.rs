@@ -51,8 +51,7 @@ fn download(instructor: &Person, args: &[&str], name: &str) -> String {
     instructor.run(&[args, &["--dir", folder.to_str().expect("UTF-8")]].concat()).ok();
 
     let script = "find \"$0\" -type f ! -name .lectern-folder | sort | xargs -r -d '\\n' sha256sum";
-    let sums = Command::new("bash").current_dir(instructor.folder()).args(["-c", script, name]).output();
-    RunResult::new("sha256sum".into(), sums.expect("bash starts")).ok().stdout
+    RunResult::of(Command::new("bash").current_dir(instructor.folder()).args(["-c", script, name])).ok().stdout
 }
 
 /// Restores the term's backup as a new cluster of one node, and starts it.
@@ -67,7 +66,7 @@ fn restore(release: Release, stored: &Cluster) -> Cluster {
     command.arg("--data").arg(restored.data_dir(1));
     command.args(["--member", &format!("1={},{}", restored.peer_address(1), restored.address(1))]);
     command.env("LECTERN_FAULT_CLOCK_OFFSET_MS", offset_ms.to_string());
-    RunResult::new("lectern-server restore".into(), command.output().expect("the server starts")).ok();
+    RunResult::of(&mut command).ok();
 
     restored.start_all();
     restored
