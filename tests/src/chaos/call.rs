@@ -151,14 +151,7 @@ fn classify<T>(status: &Status) -> Answer<T> {
 
 /// Returns true if connecting failed, which means that the request was never sent.
 fn is_connect_error(status: &Status) -> bool {
-    let mut cause = status.source();
-    while let Some(error) = cause {
-        if error.is::<ConnectError>() {
-            return true;
-        }
-        cause = error.source();
-    }
-    false
+    std::iter::successors(status.source(), |&error| error.source()).any(<dyn Error>::is::<ConnectError>)
 }
 
 fn root_cause(error: &(dyn Error + 'static)) -> String {

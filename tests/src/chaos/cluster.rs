@@ -318,8 +318,7 @@ impl Cluster {
         if !self.is_alive(node) {
             return Ok(());
         }
-        let pid = self.node(node).child.as_ref().and_then(|child| i32::try_from(child.id()).ok());
-        let pid = pid.and_then(Pid::from_raw).ok_or("a process without a number")?;
+        let pid = self.node(node).child.as_ref().map(Pid::from_child).ok_or("a process without a number")?;
         kill_process(pid, signal).map_err(|error| format!("node {node} cannot be signalled: {error}"))
     }
 

@@ -277,11 +277,11 @@ async fn run_workload(harness: &mut Harness, options: &Options, seed: u64) -> (D
     let workload_duration = started.elapsed();
     while let Some(client) = clients.join_next().await {
         if let Err(error) = client {
-            world.add_finding(Finding::new("a client", error.to_string(), Vec::new()));
+            world.report_violation("a client", error.to_string());
         }
     }
     let recovery = recovered.unwrap_or_else(|why| {
-        world.add_finding(Finding::new("the healed cluster", why, Vec::new()));
+        world.report_violation("the healed cluster", why);
         TIMEOUT
     });
     (workload_duration, recovery)
@@ -291,7 +291,7 @@ async fn run_workload(harness: &mut Harness, options: &Options, seed: u64) -> (D
 async fn watch_nodes(world: &World<School>, cluster: &Mutex<Cluster>) {
     loop {
         for (node, why) in lock(cluster).take_unexpected_exits() {
-            world.add_finding(Finding::new(&format!("node {node}"), why, Vec::new()));
+            world.report_violation(&format!("node {node}"), why);
         }
         tokio::time::sleep(POLL_INTERVAL).await;
     }
@@ -323,7 +323,7 @@ async fn rotate_rounds(world: &Arc<World<School>>, length: Duration) {
                 eprintln!("{} violations in round {number}: the run ends early", checked.findings.len());
                 checked.findings.into_iter().for_each(|finding| world.add_finding(finding));
             }
-            Err(error) => world.add_finding(Finding::new("the judgement", error.to_string(), Vec::new())),
+            Err(error) => world.report_violation("the judgement", error.to_string()),
         }
     }
 }
@@ -414,11 +414,11 @@ async fn conclude(
         eprintln!("comparing the grades on every node, and cloning …");
         match task.await {
             Ok(counts) => coursework = counts,
-            Err(error) => world.add_finding(Finding::new("the coursework", error.to_string(), Vec::new())),
+            Err(error) => world.report_violation("the coursework", error.to_string()),
         }
     }
     for (node, line) in lock(&harness.cluster).panics() {
-        world.add_finding(Finding::new(&format!("node {node}"), format!("it panicked: {line}"), Vec::new()));
+        world.report_violation(&format!("node {node}"), format!("it panicked: {line}"));
     }
     let rounds = lock(&world.rounds).clone();
     let checked =
@@ -509,7 +509,7 @@ async fn read_all_keys(world: &Arc<World<School>>) {
     }
     while let Some(result) = readers.join_next().await {
         if let Err(error) = result {
-            world.add_finding(Finding::new("the last look", error.to_string(), Vec::new()));
+            world.report_violation("the last look", error.to_string());
         }
     }
 }
@@ -519,7 +519,7 @@ async fn read_with_retries(world: &World<School>, round: &Round, client: u32, no
     while let Err(why) = world.read(round, client, node, query).await {
         if started.elapsed() > TIMEOUT {
             let what = format!("it could not be read through node {node} within {TIMEOUT:?}: {why}");
-            world.add_finding(Finding::new(&format!("{query:?}"), what, Vec::new()));
+            world.report_violation(&format!("{query:?}"), what);
             return;
         }
         tokio::time::sleep(POLL_INTERVAL).await;

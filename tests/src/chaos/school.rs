@@ -46,7 +46,7 @@ impl School {
         let connect = || {
             let mut options = ClientOptions::new((1..=addresses.nodes).map(|node| addresses.client(node)));
             options.trust = trust.clone();
-            Client::connect(options).map_err(|error| error_message(&error))
+            Client::connect(options).map_err(|error| error.to_string())
         };
         let admin = connect()?;
         let admin_token = activate(&admin, "admin", admin_code.trim()).await?;
@@ -57,25 +57,25 @@ impl School {
             title: "What may happen".into(),
             ..Default::default()
         };
-        admin.call(request).await.map_err(|error| error_message(&error))?;
+        admin.call(request).await.map_err(|error| error.to_string())?;
         let state = Some(v1::CourseState::Available.into());
         let request = v1::UpdateCourseRequest { course: COURSE.into(), state, ..Default::default() };
-        admin.call(request).await.map_err(|error| error_message(&error))?;
+        admin.call(request).await.map_err(|error| error.to_string())?;
         let (slug, settings) = (BALLAST.into(), Some(settings(0)));
         let request = v1::CreateAssignmentRequest { course: COURSE.into(), slug, settings, ..Default::default() };
-        admin.call(request).await.map_err(|error| error_message(&error))?;
+        admin.call(request).await.map_err(|error| error.to_string())?;
         let mut student_tokens = Vec::new();
         for number in 0..STUDENTS {
             let username = Self::username(number);
             let name = format!("Student {number}");
             let request = v1::CreateUserRequest { username: username.clone(), name, ..Default::default() };
-            admin.call(request).await.map_err(|error| error_message(&error))?;
+            admin.call(request).await.map_err(|error| error.to_string())?;
             let code = issue_code(&admin, &username).await?;
             student_tokens.push(activate(&connect()?, &username, &code).await?);
             let kind = v1::EnrollmentType::Student.into();
             let (course, section) = (COURSE.into(), String::new());
             let request = v1::EnrollRequest { course, user: username, r#type: kind, section, ..Default::default() };
-            admin.call(request).await.map_err(|error| error_message(&error))?;
+            admin.call(request).await.map_err(|error| error.to_string())?;
         }
         Ok(Self { nodes, admin, admin_token, student_tokens })
     }
@@ -105,10 +105,10 @@ impl School {
         let rights = Some(v1::AccountRights { runner: true, ..Default::default() });
         let request =
             v1::CreateUserRequest { username: RUNNER.into(), name: "Runner".into(), rights, ..Default::default() };
-        self.admin.call(request).await.map_err(|error| error_message(&error))?;
+        self.admin.call(request).await.map_err(|error| error.to_string())?;
         let code = issue_code(&self.admin, RUNNER).await?;
         let anonymous =
-            Client::connect(self.admin.options().clone().with_token(None)).map_err(|error| error_message(&error))?;
+            Client::connect(self.admin.options().clone().with_token(None)).map_err(|error| error.to_string())?;
         activate(&anonymous, RUNNER, &code).await
     }
 
@@ -160,8 +160,8 @@ async fn issue_code(admin: &Client, username: &str) -> Result<String, String> {
         let request = v1::IssueCodesRequest { users: vec![username.into()], ..Default::default() };
         match admin.call(request).await {
             Ok(issued) => return Ok(issued.codes.into_iter().next().ok_or("no code was issued")?.code),
-            Err(error @ ClientError::OutcomeUnknown { .. }) => last_error = error_message(&error),
-            Err(error) => return Err(error_message(&error)),
+            Err(error @ ClientError::OutcomeUnknown { .. }) => last_error = error.to_string(),
+            Err(error) => return Err(error.to_string()),
         }
     }
     Err(last_error)
@@ -184,8 +184,8 @@ async fn activate(client: &Client, username: &str, code: &str) -> Result<String,
         };
         match client.call(request).await {
             Ok(response) => return Ok(response.token),
-            Err(error @ ClientError::OutcomeUnknown { .. }) => last_error = error_message(&error),
-            Err(error) => return Err(error_message(&error)),
+            Err(error @ ClientError::OutcomeUnknown { .. }) => last_error = error.to_string(),
+            Err(error) => return Err(error.to_string()),
         }
         let request = v1::SignInRequest {
             username: username.into(),
@@ -197,7 +197,7 @@ async fn activate(client: &Client, username: &str, code: &str) -> Result<String,
             // Either activation didn't happen, or this response was lost too. Try again.
             Err(ClientError::NotSignedIn { .. } | ClientError::Refused { .. } | ClientError::OutcomeUnknown { .. }) => {
             }
-            Err(error) => return Err(error_message(&error)),
+            Err(error) => return Err(error.to_string()),
         }
     }
     Err(last_error)
@@ -205,10 +205,6 @@ async fn activate(client: &Client, username: &str, code: &str) -> Result<String,
 
 fn digest(text: &str) -> Vec<u8> {
     blake3::hash(text.as_bytes()).as_bytes().to_vec()
-}
-
-fn error_message(error: &ClientError) -> String {
-    error.to_string()
 }
 
 fn register_username(round: u32, register: u32) -> String {
@@ -300,7 +296,7 @@ impl Service for School {
             let username = register_username(round, register);
             let request = v1::CreateUserRequest { username: username.clone(), name: label(0), ..Default::default() };
             // Opening a round may be retried after a failure, so use deterministic idempotency keys.
-            self.admin.call_with_key(&username, request).await.map_err(|error| error_message(&error))?;
+            self.admin.call_with_key(&username, request).await.map_err(|error| error.to_string())?;
         }
         let slug = assignment_slug(round);
         let request = v1::CreateAssignmentRequest {
@@ -309,7 +305,7 @@ impl Service for School {
             settings: Some(settings(0)),
             ..Default::default()
         };
-        let response = self.admin.call_with_key(&slug, request).await.map_err(|error| error_message(&error))?;
+        let response = self.admin.call_with_key(&slug, request).await.map_err(|error| error.to_string())?;
         response.assignment.map(|assignment| assignment.revision).ok_or_else(|| "no assignment came back".into())
     }
 

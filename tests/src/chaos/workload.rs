@@ -94,6 +94,11 @@ impl<S: Service> World<S> {
         lock(&self.findings).push(finding);
     }
 
+    /// Records a violation that has no history to show.
+    pub fn report_violation(&self, key: &str, message: impl Into<String>) {
+        self.add_finding(Finding::new(key, message, Vec::new()));
+    }
+
     /// Opens a new round, which the clients use for their next operations. Returns the previous round.
     pub async fn next_round(&self) -> Result<Option<Arc<Round>>, String> {
         let previous = lock(&self.rounds).last().cloned();
@@ -145,7 +150,7 @@ impl<S: Service> World<S> {
 
     /// Records a violation for a refusal that can't be explained by any ordering of the clients' operations.
     fn report_unexpected_refusal(&self, operation: &str, refusal: &Refusal) {
-        self.add_finding(Finding::new(operation, format!("refused without a reason: {refusal}"), Vec::new()));
+        self.report_violation(operation, format!("refused without a reason: {refusal}"));
     }
 }
 
@@ -164,27 +169,23 @@ impl CallInfo {
     }
 }
 
-fn to_index(index: u32) -> usize {
-    index as usize
-}
-
 fn record_read(round: &Round, query: Query, result: ReadResult, info: CallInfo) {
     match (query, result) {
         (Query::Name { register, .. }, ReadResult::Name(value)) => {
-            round.names[to_index(register)].record(info.entry(RegisterOp::Read, RegisterValue(value)));
+            round.names[register as usize].record(info.entry(RegisterOp::Read, RegisterValue(value)));
         }
         (Query::Title { .. }, ReadResult::Title(version)) => {
             round.title.observe_revision(version.revision);
             round.title.record(info.entry(VersionedOp::Read, VersionedRet::At(version)));
         }
         (Query::Draft { student, .. }, ReadResult::Draft(version)) => {
-            let cell = &round.drafts[to_index(student)];
+            let cell = &round.drafts[student as usize];
             cell.observe_revision(version.map_or(0, |version| version.revision));
             cell.record(info.entry(VersionedOp::Read, version.map_or(VersionedRet::Absent, VersionedRet::At)));
         }
         (Query::Attempts { student, .. }, ReadResult::Attempts(values)) => {
             let CallInfo { client, node, call, end } = info;
-            round.attempts[to_index(student)]
+            round.attempts[student as usize]
                 .record(|list| list.reads.push(ListRead { client, node, call, end, values }));
         }
         (query, result) => unreachable!("{query:?} is never answered with {result:?}"),
@@ -311,7 +312,7 @@ impl<S: Service> Client<S> {
     async fn write_name(&mut self, round: &Round, register: u32) {
         let value = self.next_value();
         let result = self.change(Change::Name { round: round.number, register, value }).await;
-        self.record_write(&round.names[to_index(register)], RegisterOp::Write(value), result, |answer| match answer {
+        self.record_write(&round.names[register as usize], RegisterOp::Write(value), result, |answer| match answer {
             Ok(WriteResult::Name(value)) => Some(RegisterValue(value)),
             _ => None,
         });
@@ -331,7 +332,7 @@ impl<S: Service> Client<S> {
     }
 
     async fn save_draft(&mut self, round: &Round, student: u32) {
-        let cell = &round.drafts[to_index(student)];
+        let cell = &round.drafts[student as usize];
         let (base, value) = (cell.latest_revision(), self.next_value());
         let result = self.change(Change::Draft { round: round.number, student, base, value }).await;
         self.record_write(cell, VersionedOp::Save { base, value }, result, |answer| match answer {
@@ -348,7 +349,7 @@ impl<S: Service> Client<S> {
     async fn submit(&mut self, round: &Arc<Round>, student: u32) {
         let key = ulid::Ulid::generate().to_string();
         let keyed = Arc::new(TrackedKey { key, round: round.number, student, history: Mutex::default() });
-        if !round.attempts[to_index(student)].try_add_key(&keyed) {
+        if !round.attempts[student as usize].try_add_key(&keyed) {
             return self.read(round, Query::Attempts { round: round.number, student }).await;
         }
         let usage = match self.dice.below(10) {
@@ -378,7 +379,7 @@ impl<S: Service> Client<S> {
         let old = {
             let keys = lock(&self.world.keys);
             let among = if self.dice.chance(50) { RECENT_KEYS.min(keys.len()) } else { keys.len() };
-            let back = usize::try_from(self.dice.below(u64::try_from(among).unwrap_or(0))).unwrap_or(0);
+            let back = self.dice.index(among);
             keys.len().checked_sub(1 + back).and_then(|at| keys.get(at)).cloned()
         };
         let Some(keyed) = old else { return };
@@ -443,6 +444,6 @@ impl<S: Service> Client<S> {
         let node = done.map_or(0, |(node, ..)| node);
         let end = done.map(|(_, at, place)| (at, place));
         let add = Add { client: self.number, node, value, call, end };
-        round.attempts[to_index(keyed.student)].record(|list| list.adds.push(add));
+        round.attempts[keyed.student as usize].record(|list| list.adds.push(add));
     }
 }

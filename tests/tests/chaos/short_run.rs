@@ -5,8 +5,8 @@ use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use std::time::{Duration, Instant};
 
+use lectern_tests::wait;
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 
@@ -97,23 +97,9 @@ fn detects_runner_that_checks_the_wrong_submission() {
 #[ignore = "long drill"]
 fn run_without_namespaces_uses_proxies() {
     let faults = "isolate_leader,partition_one_way,delay,packet_loss,disk_full";
-    let (report, stderr) = run_chaos(&[
-        "--seconds",
-        "5",
-        "--min-faults",
-        "5",
-        "--seed",
-        "2",
-        "--json",
-        "--no-namespaces",
-        "--no-coursework",
-        "--clients",
-        "4",
-        "--runners",
-        "0",
-        "--faults",
-        faults,
-    ]);
+    let options = "--seconds 5 --min-faults 5 --seed 2 --json --no-namespaces --no-coursework --clients 4 --runners 0";
+    let args: Vec<&str> = options.split(' ').chain(["--faults", faults]).collect();
+    let (report, stderr) = run_chaos(&args);
     assert!(stderr.contains("note: no network namespaces"), "{stderr}");
     assert_eq!((&report["violations"], &report["network"]), (&0.into(), &"proxies".into()), "{report}");
     let missed: Vec<&String> = report["not_injected"].as_object().expect("an object").keys().collect();
@@ -133,14 +119,11 @@ fn cleans_up_after_an_interrupted_run() {
         let path = dir.path().to_str().expect("UTF-8");
         let args = [&["--seconds", "600", "--dir", path], extra_args].concat();
         let mut run = chaos(&args).stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("the program starts");
-        let started = Instant::now();
-        while count_servers_in(dir.path()) < 3 {
-            assert!(started.elapsed() < Duration::from_mins(5), "timed out waiting for three servers to start");
+        wait::until_true("three servers to start", || {
             assert!(run.try_wait().expect("the process can be polled").is_none(), "the run exited before the signal");
-            std::thread::sleep(Duration::from_millis(20));
-        }
-        let pid = i32::try_from(run.id()).ok().and_then(Pid::from_raw).expect("a valid pid");
-        kill_process(pid, signal).expect("the signal is sent");
+            count_servers_in(dir.path()) >= 3
+        });
+        kill_process(Pid::from_child(&run), signal).expect("the signal is sent");
         assert_eq!(run.wait().expect("the run ends").code(), Some(130));
         assert_eq!(count_servers_in(dir.path()), 0, "a server still runs");
         let mounts = fs::read_to_string("/proc/self/mounts").expect("mounts can be read");

@@ -30,7 +30,7 @@ impl CheckWorkload {
                 checkers.iter().filter_map(|it| it.checker.as_ref()).map(|checker| checker.version).sum()
             }
             Err(why) => {
-                self.report_violation("the queue of checks", why);
+                self.world.report_violation("the queue of checks", why);
                 0
             }
         };
@@ -73,7 +73,7 @@ impl CheckWorkload {
             let submitted = lock(&self.submitted).iter().filter(|it| it.work.assignment == assignment).count();
             if counted != submitted {
                 let message = format!("it counts {counted} outcomes for {submitted} submissions");
-                self.report_violation(&format!("the checker of assignment {assignment}"), message);
+                self.world.report_violation(&format!("the checker of assignment {assignment}"), message);
             }
         }
     }
@@ -85,7 +85,8 @@ impl CheckWorkload {
                 let begun = Instant::now();
                 while !self.verify_check(submitted, node).await {
                     if begun.elapsed() > OUTCOME_TIMEOUT {
-                        return self.report_violation(&submitted.to_string(), format!("node {node} shows no outcome"));
+                        let why = format!("node {node} shows no outcome");
+                        return self.world.report_violation(&submitted.to_string(), why);
                     }
                     tokio::time::sleep(POLL_INTERVAL).await;
                 }

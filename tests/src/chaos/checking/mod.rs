@@ -17,7 +17,6 @@ use tokio::task::JoinSet;
 
 use self::course::{Course, Submitted};
 use crate::chaos::call::Nodes;
-use crate::chaos::check::Finding;
 use crate::chaos::check::outcomes::{Observation, Outcomes, State, Work};
 use crate::chaos::dice::Dice;
 use crate::chaos::round::lock;
@@ -94,10 +93,6 @@ impl CheckWorkload {
         tasks.spawn(Arc::clone(self).read_loop(Dice::new(seed, FIRST_STREAM + 2)));
     }
 
-    fn report_violation(&self, key: &str, message: impl Into<String>) {
-        self.world.add_finding(Finding::new(key, message, Vec::new()));
-    }
-
     /// Submits texts in a loop, retrying each until it is acknowledged. About a fifth of the texts are copies of a
     /// recent one.
     async fn submit_loop(self: Arc<Self>, mut dice: Dice) {
@@ -112,7 +107,7 @@ impl CheckWorkload {
             lock(&self.outcomes).submit(work, self.world.clock.now());
             match self.course.submit(student, work).await {
                 Ok(submitted) => lock(&self.submitted).push(submitted),
-                Err(error) => return self.report_violation("a submission for the runners", error.to_string()),
+                Err(error) => return self.world.report_violation("a submission for the runners", error.to_string()),
             }
             tokio::time::sleep(SUBMIT_INTERVAL).await;
         }
@@ -159,7 +154,7 @@ impl CheckWorkload {
             Answer::Refused(refusal) => format!("its check cannot be read: {}", refusal.message),
             Answer::NotDone(_) | Answer::Unknown(_) => return false,
         };
-        self.report_violation(&submitted.to_string(), error);
+        self.world.report_violation(&submitted.to_string(), error);
         true
     }
 
@@ -169,14 +164,14 @@ impl CheckWorkload {
         loop {
             tokio::time::sleep(dice.millis(1_000, 4_000)).await;
             if let Err(why) = self.inject_fault(&mut dice, run_length).await {
-                self.report_violation("a fault of a runner", why);
+                self.world.report_violation("a fault of a runner", why);
             }
         }
     }
 
     async fn inject_fault(&self, dice: &mut Dice, run_length: Duration) -> Result<(), String> {
         self.report_runner_exits();
-        let runner = usize::try_from(dice.below(lock(&self.runners).count() as u64)).unwrap_or(0);
+        let runner = dice.index(lock(&self.runners).count());
         let number = lock(&self.outcomes).begin_fault();
         let (kind, hold) = if dice.chance(60) {
             lock(&self.runners).kill(runner)?;
@@ -200,7 +195,7 @@ impl CheckWorkload {
     /// Reports a violation for each runner that exited without being signalled.
     fn report_runner_exits(&self) {
         for (runner, why) in lock(&self.runners).take_exited() {
-            self.report_violation(&format!("runner {runner}"), why);
+            self.world.report_violation(&format!("runner {runner}"), why);
         }
     }
 }

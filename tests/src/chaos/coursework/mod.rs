@@ -18,7 +18,6 @@ pub use self::computer::Installation;
 use self::instructor::Instructor;
 use self::pushes::Pushes;
 use crate::chaos::call::Nodes;
-use crate::chaos::check::Finding;
 use crate::chaos::retry::call_with_retries;
 use crate::chaos::school::School;
 use crate::chaos::workload::World;
@@ -51,9 +50,8 @@ impl Coursework {
 
     /// Works until `world` is stopped, then verifies the results. Reports violations to `world`.
     pub async fn run(mut self, world: &World<School>) -> Counts {
-        let report = |key, message| world.add_finding(Finding::new(key, message, Vec::new()));
-        let grading = async { self.instructor.run(world).await.map_err(|why| report("grades", why)) };
-        let pushing = async { self.pushes.run(world).await.map_err(|why| report("git", why)) };
+        let grading = async { self.instructor.run(world).await.map_err(|why| world.report_violation("grades", why)) };
+        let pushing = async { self.pushes.run(world).await.map_err(|why| world.report_violation("git", why)) };
         let (_, pushes) = tokio::join!(grading, pushing);
         let mut counts = self.instructor.counts;
         counts.extend(pushes.map(|count| ("pushes", count)));

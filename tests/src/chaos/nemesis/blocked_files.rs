@@ -6,7 +6,6 @@ use std::time::{Duration, Instant};
 use lectern_client::cluster::{Cluster, Condition, Health};
 
 use super::{ActiveFault, Nemesis, Undo, format_nodes, new_active_fault};
-use crate::chaos::check::Finding;
 use crate::chaos::dice::Dice;
 use crate::chaos::round::lock;
 use crate::chaos::service::{Answer, Service};
@@ -29,7 +28,7 @@ impl<S: Service> Nemesis<S> {
 
         let fault = "all disks are below their reserve";
         if let Err(why) = self.await_on_every_node(Condition::DisksFull).await {
-            self.world.add_finding(Finding::new("health", format!("{fault}, but {why}"), Vec::new()));
+            self.world.report_violation("health", format!("{fault}, but {why}"));
         }
         Ok(new_active_fault(self.require_progress(fault.into()).await, [], Undo::FreeDisks))
     }
@@ -52,7 +51,7 @@ impl<S: Service> Nemesis<S> {
         while self.nodes.leader().await.is_none_or(|now| now == leader) {
             if begun.elapsed() > REACTION_TIME {
                 let why = format!("{fault}, but no other node took over within {REACTION_TIME:?}");
-                self.world.add_finding(Finding::new("progress", why, Vec::new()));
+                self.world.report_violation("progress", why);
                 return Ok(new_active_fault(fault, [leader], Undo::PassLarge));
             }
             tokio::time::sleep(CHECK_INTERVAL).await;
@@ -75,7 +74,7 @@ impl<S: Service> Nemesis<S> {
         let fault = format!("{percent}% of the packets of {} are lost for {STEADY_LOSS_TIME:?}", format_nodes(&nodes));
         if lock(&self.cluster).count_in_logs(HANDOVER_NOTICE) > earlier {
             let why = format!("{fault}, and a leader handed over as if only large ones were");
-            self.world.add_finding(Finding::new("leadership", why, Vec::new()));
+            self.world.report_violation("leadership", why);
         }
         Ok(new_active_fault(fault, nodes, Undo::ClearLoss))
     }

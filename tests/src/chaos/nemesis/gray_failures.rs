@@ -4,7 +4,6 @@
 use std::time::{Duration, Instant};
 
 use super::{ActiveFault, Nemesis, POLL_INTERVAL, Undo, new_active_fault};
-use crate::chaos::check::Finding;
 use crate::chaos::round::lock;
 use crate::chaos::service::Service;
 
@@ -53,7 +52,7 @@ impl<S: Service> Nemesis<S> {
             longest = longest.max(progressed_at.elapsed());
             if longest > MAX_PAUSE {
                 let why = format!("{fault}; the others are healthy, but no write succeeded for {MAX_PAUSE:?}");
-                self.world.add_finding(Finding::new("progress", why, Vec::new()));
+                self.world.report_violation("progress", why);
                 return fault;
             }
 

@@ -16,7 +16,6 @@ use std::time::{Duration, Instant};
 use lectern_raft::Failpoint;
 
 use crate::chaos::call::Nodes;
-use crate::chaos::check::Finding;
 use crate::chaos::cluster::Cluster;
 use crate::chaos::dice::Dice;
 use crate::chaos::network::{Addresses, Cuts, Network};
@@ -138,7 +137,7 @@ impl<S: Service> Nemesis<S> {
             active.iter().flat_map(|active_fault| active_fault.affected.iter().copied()).collect();
         while let Some(active_fault) = active.pop() {
             if let Err(why) = self.undo_fault(active_fault.undo).await {
-                self.world.add_finding(Finding::new("the end of a fault", why, Vec::new()));
+                self.world.report_violation("the end of a fault", why);
             }
         }
         if affected.len() > minority(self.nodes.count()) {
@@ -170,7 +169,7 @@ impl<S: Service> Nemesis<S> {
             Kind::KillAll => self.kill(self.shuffled_nodes(&mut dice)),
             Kind::Failpoint => {
                 let node = if dice.chance(50) { self.leader().await? } else { self.random_node(&mut dice)? };
-                let at = FAILPOINTS[usize::try_from(dice.below(FAILPOINTS.len() as u64)).unwrap_or(0)];
+                let at = FAILPOINTS[dice.index(FAILPOINTS.len())];
                 self.crash_at(node, at, dice.between(1, 20)).await
             }
             Kind::PauseLeader => self.pause(self.leader().await?),
@@ -180,7 +179,7 @@ impl<S: Service> Nemesis<S> {
                 self.split(&BTreeSet::from([leader]))
             }
             Kind::Split => {
-                let count = 1 + usize::try_from(dice.below(2)).unwrap_or(0);
+                let count = 1 + dice.index(2);
                 let isolated =
                     self.shuffled_nodes(&mut dice).into_iter().take(count.min(minority(self.nodes.count()))).collect();
                 self.split(&isolated)
@@ -331,15 +330,11 @@ impl<S: Service> Nemesis<S> {
             let may_exit = lock(&self.cluster).is_exit_allowed(node);
             let how = status.map_or_else(|| "did not end".into(), |status| format!("ended with {status}"));
             if !may_exit && !status.is_some_and(|status| status.success()) {
-                self.world.add_finding(Finding::new(
-                    &format!("node {node}"),
-                    format!("on SIGTERM it {how}"),
-                    Vec::new(),
-                ));
+                self.world.report_violation(&format!("node {node}"), format!("on SIGTERM it {how}"));
             }
             lock(&self.cluster).start(node)?;
             if !may_exit && let Err(why) = self.await_status(node).await {
-                self.world.add_finding(Finding::new(&format!("node {node}"), why, Vec::new()));
+                self.world.report_violation(&format!("node {node}"), why);
             }
         }
         Ok(new_active_fault("every node ended and started in turn".into(), [], Undo::Nothing))

@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use super::{ActiveFault, Nemesis, Undo, format_nodes, new_active_fault};
-use crate::chaos::check::Finding;
 use crate::chaos::dice::Dice;
 use crate::chaos::round::lock;
 use crate::chaos::service::Service;
@@ -42,7 +41,7 @@ impl<S: Service> Nemesis<S> {
             let log = lock(&self.cluster).log_tail(*node);
             if exit.is_none() || !log.contains("it has lost its tail") {
                 let why = format!("it did not stop because of its older disk; its log ends:\n{log}");
-                self.world.add_finding(Finding::new(&format!("node {node}"), why, Vec::new()));
+                self.world.report_violation(&format!("node {node}"), why);
             }
         }
         Ok(())

@@ -5,7 +5,6 @@ use std::time::Duration;
 use lectern_frontend::features::cluster::Cluster;
 
 use super::Nemesis;
-use crate::chaos::check::Finding;
 use crate::chaos::dice::Dice;
 use crate::chaos::plan::Kind;
 use crate::chaos::round::lock;
@@ -35,7 +34,7 @@ impl<S: Service> Nemesis<S> {
         if dice.chance(PERCENT)
             && let Err(why) = self.test_promise(dice).await
         {
-            self.world.add_finding(Finding::new("the promise to survive the loss of a node", why, Vec::new()));
+            self.world.report_violation("the promise to survive the loss of a node", why);
         }
     }
 

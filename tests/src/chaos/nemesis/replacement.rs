@@ -6,7 +6,6 @@ use std::time::{Duration, Instant};
 use lectern_client::{Client, v1};
 
 use super::{ActiveFault, Nemesis, POLL_INTERVAL, Undo, new_active_fault};
-use crate::chaos::check::Finding;
 use crate::chaos::network::kernel::run;
 use crate::chaos::round::lock;
 use crate::chaos::service::Service;
@@ -21,11 +20,7 @@ impl<S: Service> Nemesis<S> {
             if let Err(why) = self.replace_oldest(&operator).await {
                 // A failed replacement is a violation, because no other fault is active.
                 let oldest = self.addresses.member_id(1);
-                self.world.add_finding(Finding::new(
-                    &format!("the replacement of node {oldest}"),
-                    why.clone(),
-                    Vec::new(),
-                ));
+                self.world.report_violation(&format!("the replacement of node {oldest}"), why.clone());
                 return Err(why);
             }
         }
