@@ -20,7 +20,7 @@ pub(crate) fn is_trusted() -> bool {
 
 /// Returns true if the system clock is synchronised with a time server.
 pub(crate) fn is_synchronised() -> bool {
-    match faults::CLOCK_SYNCHRONISED.text() {
+    match faults::CLOCK_SYNCHRONISED.current() {
         Some(value) => value == "yes",
         // A clock that a test has shifted counts as unsynchronised.
         None => faults::CLOCK_OFFSET_MS.number::<i64>().unwrap_or(0) == 0 && is_kernel_clock_synchronised(),

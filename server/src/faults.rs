@@ -42,18 +42,13 @@ impl Fault {
     }
 
     /// Returns the fault's current value, or `None` if the fault is off.
-    fn current(&self) -> Option<String> {
+    pub(crate) fn current(&self) -> Option<String> {
         let setting = self.setting.get_or_init(|| std::env::var(self.variable).ok()).as_ref()?;
         let text = match setting.strip_prefix('@') {
             Some(file) => std::fs::read_to_string(file).unwrap_or_default(),
             None => setting.clone(),
         };
         Some(text.trim().to_owned()).filter(|text| !text.is_empty())
-    }
-
-    /// Returns the fault's current value as text, or `None` if the fault is off.
-    pub(crate) fn text(&self) -> Option<String> {
-        self.current()
     }
 
     /// Returns the fault's current value as a number, or `None` if the fault is off or the value is not a number.

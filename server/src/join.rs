@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 
 use lectern_client::setup::{InvalidJoinToken, JoinTokenText, files};
 use lectern_proto::v1::{CertificateAuthority, JoinRequest, JoinResponse};
-use lectern_raft::{Identity, OpenError};
+use lectern_raft::Identity;
 use lectern_rpc::v1::membership_service_client::MembershipServiceClient;
 use lectern_tls::{Connector, ProgramTls, Trust};
 use tonic::transport::Endpoint;
@@ -266,10 +266,7 @@ fn init_data_dir(disk: &NodeDisk, incarnation: String, response: JoinResponse) -
     disk.data.write_file(&disk.data.joined(), joined.to_json().as_bytes())?;
     files::step_done("joined.json");
     let identity = Identity { cluster_id, epoch, node, incarnation };
-    match lectern_raft::bootstrap_log(&disk.log, &identity, &[]) {
-        Ok(()) => {}
-        Err(error) => return Err(OpenError::into(error)),
-    }
+    lectern_raft::bootstrap_log(&disk.log, &identity, &[])?;
     // The saved incarnation file is no longer needed.
     let _ignored = std::fs::remove_file(disk.data.joining());
     Ok(identity)

@@ -261,7 +261,7 @@ impl Backup {
         let options = CreateOptions { reread: self.reread, interval: self.interval };
         let created = job::when_unlocked(self.wait, || create::create(data_dir, storage, passphrase, options))?;
 
-        print_line(&if self.json { json_text(&created_json(&created)) } else { created_text(&created) })?;
+        print_line(&if self.json { created_json(&created).to_string() } else { created_text(&created) })?;
         if let Some(other) = &created.other_history {
             print_warning(&format!(
                 "this repository holds two histories. This node doesn't continue {}, which may hold work that it lacks. \
@@ -279,7 +279,7 @@ impl Action {
             Self::Init { to, passphrase_file, json } => print_line(&init_repository(&to, &passphrase_file, json)?),
             Self::List(from) => {
                 let listed = list(&*from.storage()?, &keys::read_passphrase(&from.passphrase_file)?)?;
-                print_line(&if from.json { json_text(&list_json(&listed)) } else { list_text(&listed) })
+                print_line(&if from.json { list_json(&listed).to_string() } else { list_text(&listed) })
             }
             Self::Verify { from, backup, all, scratch, full_every, job } => {
                 let which = match &backup {
@@ -307,7 +307,7 @@ impl Action {
                 from.step(BackupStep::Prune, &job, drop_cluster.is_some() || drop_history.is_some())?.run(|storage| {
                     let passphrase = keys::read_passphrase(&from.passphrase_file)?;
                     let pruned = job::when_unlocked(job.wait, || prune::prune(storage, &passphrase, retention))?;
-                    print_line(&if from.json { json_text(&pruned_json(&pruned)) } else { pruned_text(&pruned) })
+                    print_line(&if from.json { pruned_json(&pruned).to_string() } else { pruned_text(&pruned) })
                 })
             }
         }
@@ -316,7 +316,7 @@ impl Action {
 
 /// Prints the results, and fails unless all backups are good.
 fn report_verification(storage: &dyn Storage, results: &[VerifyResult], json: bool) -> Result<(), CliError> {
-    print_line(&if json { json_text(&verify_results_json(results)) } else { verify_results_text(results) })?;
+    print_line(&if json { verify_results_json(results).to_string() } else { verify_results_text(results) })?;
 
     let errors: Vec<_> = results.iter().filter_map(|result| result.outcome.as_ref().err()).collect();
     let Some(first) = errors.first() else { return Ok(()) };
@@ -345,13 +345,14 @@ impl Restore {
         }
 
         if self.from.json {
-            return print_line(&json_text(&json!({
+            let report = json!({
                 "backup": manifest_json(&restored.manifest),
                 "cluster_id": restored.cluster_id,
                 "node": restored.node,
                 "data": self.data.display().to_string(),
                 "ended_tokens": restored.ended_tokens,
-            })));
+            });
+            return print_line(&report.to_string());
         }
         let RestoredNode { manifest, cluster_id, node, .. } = restored;
         print_line(&format!(
@@ -373,12 +374,13 @@ fn init_repository(to: &Path, passphrase_file: &Path, json: bool) -> Result<Stri
     }
     if json {
         let (repository, passphrase_file) = (to.display().to_string(), passphrase_file.display().to_string());
-        return Ok(json_text(&json!({
+        let report = json!({
             "repository_id": repository_id,
             "repository": repository,
             "passphrase_file": passphrase_file,
             "passphrase_made": is_generated,
-        })));
+        });
+        return Ok(report.to_string());
     }
     let advice = if is_generated { "A random passphrase was written to" } else { "Its passphrase is in" };
     Ok(format!(
@@ -399,10 +401,6 @@ fn list(storage: &dyn Storage, passphrase: &[u8]) -> Result<Vec<ListedBackup>, B
         (id, manifest)
     };
     Ok(repository.backups()?.into_iter().map(read).collect())
-}
-
-fn json_text(value: &Value) -> String {
-    value.to_string()
 }
 
 /// Formats Unix milliseconds as an RFC 3339 timestamp, like the other Lectern programs.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lectern_lms::{from_hex, to_hex};
+use lectern_lms::from_hex;
 use serde::{Deserialize, Serialize};
 
 use super::BackupError;
@@ -103,11 +103,6 @@ impl Manifest {
     /// Decodes the hash chain. Returns `None` if it is malformed.
     pub(super) fn chain(&self) -> Option<[u8; 32]> {
         from_hex(&self.chain)?.try_into().ok()
-    }
-
-    /// Encodes a hash chain for the `chain` field.
-    pub(super) fn encode_chain(chain: &[u8; 32]) -> String {
-        to_hex(chain)
     }
 
     pub(super) fn to_json(&self) -> Vec<u8> {

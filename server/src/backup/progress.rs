@@ -33,29 +33,12 @@ impl Progress {
 
     /// Wraps a writer so that writes advance the bar.
     pub(super) fn wrap_writer<W: Write>(&self, inner: W) -> impl Write {
-        CountingWriter { inner, bar: self.0.clone() }
+        self.0.wrap_write(inner)
     }
 }
 
 impl Drop for Progress {
     fn drop(&mut self) {
         self.0.finish_and_clear();
-    }
-}
-
-struct CountingWriter<W> {
-    inner: W,
-    bar: ProgressBar,
-}
-
-impl<W: Write> Write for CountingWriter<W> {
-    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        let written = self.inner.write(bytes)?;
-        self.bar.inc(written as u64);
-        Ok(written)
-    }
-
-    fn flush(&mut self) -> io::Result<()> {
-        self.inner.flush()
     }
 }

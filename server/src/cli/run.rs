@@ -1,19 +1,18 @@
 //! `lectern-server run`, which starts the node, serves clients, and stops on a signal.
 
-use std::collections::BTreeMap;
 use std::io;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use crate::identity::{Providers, SignInSettings};
+use crate::identity::Providers;
 use clap::Args;
 use lectern_base::metrics::supervisor::{self, Phase};
 use tokio::net::TcpListener;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::oneshot;
 
-use crate::config::{Config, Limits, Log, Prepared, Timing};
+use crate::config::{Config, Prepared};
 use crate::join::{self, Invitation};
 use crate::services::{self, ServeOptions};
 use crate::store::{DataDir, DataDirError, SCRATCH, SEARCH};
@@ -68,23 +67,7 @@ impl Run {
     pub(super) fn config(self) -> Result<Config, CliError> {
         let mut config = match &self.config {
             Some(path) => Config::load(path)?,
-            None => Config {
-                data_dir: PathBuf::new(),
-                client_listen: String::new(),
-                client_advertise: String::new(),
-                peer_listen: String::new(),
-                peer_advertise: String::new(),
-                metrics_listen: None,
-                trust_clock: false,
-                peers: BTreeMap::new(),
-                tls: None,
-                log: Log::default(),
-                timing: Timing::default(),
-                limits: Limits::default(),
-                membership: lectern_raft::membership::Settings::default(),
-                mail: None,
-                sign_in: SignInSettings::default(),
-            },
+            None => Config::default(),
         };
         config.data_dir = self.data.unwrap_or(config.data_dir);
         config.client_listen = self.client_listen.unwrap_or(config.client_listen);

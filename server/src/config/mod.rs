@@ -23,7 +23,7 @@ pub use check::is_address;
 const MAX_FILE_BYTES: u64 = 1 << 20;
 
 /// One node's configuration. `lectern-server run --help` describes each key.
-#[derive(Clone, Debug, Deserialize, PartialEq)]
+#[derive(Clone, Debug, Default, Deserialize, PartialEq)]
 #[serde(deny_unknown_fields)]
 pub struct Config {
     /// The directory for all of the node's data.

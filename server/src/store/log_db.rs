@@ -37,11 +37,8 @@ impl LogDb {
         options.create_if_missing(true);
         options.set_wal_recovery_mode(DBRecoveryMode::TolerateCorruptedTailRecords);
         let column = ColumnFamilyDescriptor::new(DEFAULT_COLUMN_FAMILY_NAME, caches.log_options());
-        let db = DB::open_cf_descriptors(&options, path, [column]).map_err(|source| StoreProblem::Rocks {
-            what: "cannot open the log",
-            path: path.display().to_string(),
-            source,
-        })?;
+        let db = DB::open_cf_descriptors(&options, path, [column])
+            .map_err(StoreProblem::rocks("cannot open the log", path))?;
         Ok(Self::from_db(db))
     }
 
@@ -55,9 +52,8 @@ impl LogDb {
             _ => DBRecoveryMode::TolerateCorruptedTailRecords,
         });
         let column = ColumnFamilyDescriptor::new(DEFAULT_COLUMN_FAMILY_NAME, caches.log_options());
-        let db = DB::open_cf_descriptors_read_only(&options, path, [column], false).map_err(|source| {
-            StoreProblem::Rocks { what: "cannot look at the log", path: path.display().to_string(), source }
-        })?;
+        let db = DB::open_cf_descriptors_read_only(&options, path, [column], false)
+            .map_err(StoreProblem::rocks("cannot look at the log", path))?;
         Ok(Self::from_db(db))
     }
 

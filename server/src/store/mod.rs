@@ -55,6 +55,7 @@ mod torn_tail;
 mod write_limit;
 
 use std::borrow::Cow;
+use std::path::Path;
 
 use lectern_raft::REPLACE_NODE;
 
@@ -112,6 +113,11 @@ pub enum StoreProblem {
 }
 
 impl StoreProblem {
+    /// Returns a closure for `map_err` that adds `what` and the database's path to a RocksDB error.
+    fn rocks(what: &'static str, path: &Path) -> impl Fn(rocksdb::Error) -> Self + Copy {
+        move |source| Self::Rocks { what, path: path.display().to_string(), source }
+    }
+
     /// Returns true if the error was caused by corrupt data on disk.
     pub(crate) fn is_damage(&self) -> bool {
         match self {

@@ -96,8 +96,7 @@ impl StateDb {
         options.create_if_missing(true);
         options.create_missing_column_families(true);
         options.set_atomic_flush(true);
-        let failed =
-            |source| StoreProblem::Rocks { what: "cannot open the state", path: path.display().to_string(), source };
+        let failed = StoreProblem::rocks("cannot open the state", path);
         let db = DB::open_cf_descriptors(&options, path, columns(caches)).map_err(failed)?;
         let state = Self::from_db(db, path, caches)?;
         if state.db.get_cf(state.column(META), INDEXED).map_err(failed)?.is_none() {
@@ -110,10 +109,7 @@ impl StateDb {
     /// release, its missing column families are skipped.
     pub fn open_read_only(path: &Path, caches: &Caches) -> Result<Self, StoreProblem> {
         require_known_format(path)?;
-        let failed = |source| {
-            let path = path.display().to_string();
-            StoreProblem::Rocks { what: "cannot look at the state", path, source }
-        };
+        let failed = StoreProblem::rocks("cannot look at the state", path);
         let options = caches.read_only_options();
         let existing = DB::list_cf(&options, path).map_err(failed)?;
         let columns = columns(caches).into_iter().filter(|column| existing.iter().any(|name| name == column.name()));

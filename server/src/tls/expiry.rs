@@ -1,7 +1,5 @@
 //! Warnings and metrics that give early notice of certificate expiry.
 
-use std::time::{SystemTime, UNIX_EPOCH};
-
 use super::Tls;
 
 /// A warning is logged daily once a certificate is this close to expiry.
@@ -25,18 +23,20 @@ pub(super) fn warn(tls: &Tls) {
     }
 }
 
-/// Returns a warning for the operator if the certificate with the earliest expiry has expired or expires soon.
-pub(super) fn notice(tls: &Tls) -> Option<String> {
-    let current = tls.current();
-    let (path, not_after) = current.material.expiries().iter().min_by_key(|(_, not_after)| *not_after)?;
-    let file = path.file_name().unwrap_or_default().display();
-    let left = expiry_warning(*not_after, now())?;
-    Some(format!("a certificate of this node ({file}) {left}; renew it with `lectern-server certs`"))
-}
+impl Tls {
+    /// Returns a warning for the operator if the certificate with the earliest expiry has expired or expires soon.
+    pub(crate) fn notice(&self) -> Option<String> {
+        let current = self.current();
+        let (path, not_after) = current.material.expiries().iter().min_by_key(|(_, not_after)| *not_after)?;
+        let file = path.file_name().unwrap_or_default().display();
+        let left = expiry_warning(*not_after, now())?;
+        Some(format!("a certificate of this node ({file}) {left}; renew it with `lectern-server certs`"))
+    }
 
-/// Returns true if the node's own certificate has expired.
-pub(super) fn has_expired(tls: &Tls) -> bool {
-    tls.current().material.expiries().first().is_some_and(|(_, not_after)| *not_after < now())
+    /// Returns true if the node's own certificate has expired.
+    pub(crate) fn has_expired(&self) -> bool {
+        self.current().material.expiries().first().is_some_and(|(_, not_after)| *not_after < now())
+    }
 }
 
 /// Returns a phrase such as "expires in 3 days", or `None` if it is too early to warn.
@@ -49,8 +49,7 @@ fn expiry_warning(not_after: i64, now: i64) -> Option<String> {
 }
 
 pub(super) fn now() -> i64 {
-    let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-    i64::try_from(since.as_secs()).unwrap_or(i64::MAX)
+    jiff::Timestamp::now().as_second()
 }
 
 #[cfg(test)]

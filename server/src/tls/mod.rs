@@ -114,16 +114,6 @@ impl Tls {
         Ok(())
     }
 
-    /// Returns whether this node's certificate has expired.
-    pub(crate) fn has_expired(&self) -> bool {
-        expiry::has_expired(self)
-    }
-
-    /// Returns a warning for the operator if a certificate has expired or expires soon.
-    pub(crate) fn notice(&self) -> Option<String> {
-        expiry::notice(self)
-    }
-
     /// Returns the current TLS configuration for an incoming connection.
     pub(crate) fn server_config(&self, accepts: Accepts) -> Arc<ServerConfig> {
         let current = self.current();

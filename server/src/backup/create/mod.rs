@@ -12,7 +12,7 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use jiff::Timestamp;
-use lectern_lms::{StoreExt as _, Table, lookup};
+use lectern_lms::{StoreExt as _, Table, lookup, to_hex};
 use lectern_proto::internal::v1::ClusterRecord;
 
 use super::checked::Checked;
@@ -239,7 +239,7 @@ fn initial_manifest(source: &Source, id: String) -> Result<Manifest, BackupError
         incarnation: source.identity.incarnation.clone(),
         index: meta.index,
         term: meta.term,
-        chain: Manifest::encode_chain(&meta.chain),
+        chain: to_hex(meta.chain),
         feature_level: cluster.feature_level,
         state_time_ms: cluster.now_ms,
         confirmed: source.confirmed,

@@ -72,11 +72,8 @@ impl<'a> Repository<'a> {
         let what = || root.join(HEADER_FILE).display().to_string();
         let damaged = |error: serde_json::Error| BackupError::Damaged { what: what(), why: error.to_string() };
         let format = serde_json::from_slice::<serde_json::Value>(&text).map_err(damaged)?["format"].as_u64();
-        if format.is_some_and(|format| format > u64::from(FORMAT)) {
-            return Err(BackupError::UnsupportedVersion {
-                what: what(),
-                version: format!("format {}", format.unwrap_or_default()),
-            });
+        if let Some(format) = format.filter(|format| *format > u64::from(FORMAT)) {
+            return Err(BackupError::UnsupportedVersion { what: what(), version: format!("format {format}") });
         }
         let header: Header = serde_json::from_slice(&text).map_err(damaged)?;
         let keys = Keys::unlock(passphrase, &header.repository_id, &header.key)

@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use lectern_raft::OpenError;
-use rocksdb::{BottommostLevelCompaction, CompactOptions, DB, LiveFile};
+use rocksdb::{BottommostLevelCompaction, CompactOptions, LiveFile};
 
 use super::caches::BLOB_FILE_BYTES;
 use super::record_files::{blob_keys, files, is_blob_file};
@@ -189,15 +189,16 @@ impl LogDb {
         pace: Pace<'_>,
         truncate: impl FnOnce(u64) -> Result<(), PurgeError>,
     ) -> Result<(), PurgeError> {
+        let failed = StoreProblem::rocks("cannot purge the log", self.db.path());
         // A flush also deletes the write-ahead log.
-        self.db.flush().map_err(failed(&self.db))?;
+        self.db.flush().map_err(failed)?;
         let mut old = files(self.db.path(), is_blob_file)?;
         let last = lectern_raft::inspect(self)?.last;
         truncate(last)?;
         wait_until(pace, || Ok(lectern_raft::inspect(self)?.truncated.0 >= last))?;
-        self.db.flush().map_err(failed(&self.db))?;
+        self.db.flush().map_err(failed)?;
 
-        let list_files = || Ok(self.db.live_files().map_err(failed(&self.db))?);
+        let list_files = || Ok(self.db.live_files().map_err(failed)?);
         let compact = |_: &[LiveFile]| {
             self.db.compact_range_opt(None::<&[u8]>, None::<&[u8]>, &forced());
             Ok(())
@@ -227,11 +228,6 @@ fn rewrite_all(
     }
 
     Ok(old.iter().map(|name| dir.join(name.trim_start_matches('/'))).collect())
-}
-
-fn failed(db: &DB) -> impl FnOnce(rocksdb::Error) -> StoreProblem {
-    let path = db.path().display().to_string();
-    |source| StoreProblem::Rocks { what: "cannot purge the log", path, source }
 }
 
 /// Returns compaction options that force RocksDB to rewrite the files in its bottommost level too.

@@ -99,11 +99,8 @@ impl Staging {
         options.set_atomic_flush(true);
         let staging_columns = [WANTED, STAGED].map(|name| ColumnFamilyDescriptor::new(name, caches.table_options()));
         let columns = columns(caches).into_iter().chain(staging_columns);
-        let db = DB::open_cf_descriptors(&options, path, columns).map_err(|source| StoreProblem::Rocks {
-            what: "cannot open the staged snapshot",
-            path: path.display().to_string(),
-            source,
-        })?;
+        let db = DB::open_cf_descriptors(&options, path, columns)
+            .map_err(StoreProblem::rocks("cannot open the staged snapshot", path))?;
         Ok(Self { db, path: path.to_path_buf(), caches: caches.clone(), progress })
     }
 
