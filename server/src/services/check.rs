@@ -13,7 +13,7 @@ use super::errors;
 const PASSWORD: &[u8] = b"password";
 
 /// Checks that `name` is an IANA time zone name or empty.
-fn time_zone(name: &str) -> Result<(), Status> {
+pub fn time_zone(name: &str) -> Result<(), Status> {
     if name.is_empty() || jiff::tz::TimeZone::get(name).is_ok() {
         return Ok(());
     }
@@ -22,26 +22,6 @@ fn time_zone(name: &str) -> Result<(), Status> {
         Reason::InvalidArgument,
         format!("there is no time zone `{shown}`; use an IANA name such as Europe/Berlin or UTC"),
     ))
-}
-
-/// Validates the time zone in a `CreateUser` request.
-pub fn create_user(request: &v1::CreateUserRequest) -> Result<(), Status> {
-    time_zone(&request.time_zone)
-}
-
-/// Validates the time zone in an `UpdateUser` request.
-pub fn update_user(request: &v1::UpdateUserRequest) -> Result<(), Status> {
-    time_zone(request.time_zone.as_deref().unwrap_or_default())
-}
-
-/// Validates the time zone in a `CreateCourse` request.
-pub fn create_course(request: &v1::CreateCourseRequest) -> Result<(), Status> {
-    time_zone(&request.time_zone)
-}
-
-/// Validates the time zone in an `UpdateCourse` request.
-pub fn update_course(request: &v1::UpdateCourseRequest) -> Result<(), Status> {
-    time_zone(request.time_zone.as_deref().unwrap_or_default())
 }
 
 /// Rejects a `CreateThread` request whose visibility is unknown. Such a value could otherwise be mistaken for a known

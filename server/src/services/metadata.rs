@@ -37,7 +37,7 @@ pub const STALE_MS: &str = "lectern-stale-ms";
 pub const RETRY_AFTER: &str = "retry-after";
 
 /// The caller's details from the request metadata. Holds the token's ID, but never the token itself.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Caller {
     /// The BLAKE3 hash of the token's secret, or empty if there is no token. For a delegation token, this is the ID of
     /// the user's own token.
@@ -63,16 +63,7 @@ pub struct Caller {
 impl Caller {
     /// Creates a caller for a call that the node makes itself, on behalf of the token's owner.
     pub fn with_token(token_id: Vec<u8>) -> Self {
-        Self {
-            token_id,
-            delegation_token: None,
-            idempotency_key: String::new(),
-            forwarded: false,
-            address: None,
-            gate: None,
-            stale: false,
-            unknown_fields: Vec::new(),
-        }
+        Self { token_id, ..Self::default() }
     }
 
     /// Parses the caller from a request's metadata.

@@ -216,15 +216,10 @@ impl Api {
         metadata::is_trusted_peer(request, self.node.tls().is_some(), has_left)
     }
 
-    /// Proposes a command, waits until it is applied, and decodes the response.
-    pub(super) async fn propose<R: Message + Default>(
-        &self,
-        caller: &Caller,
-        idempotency_key: String,
-        request_hash: Vec<u8>,
-        body: Body,
-    ) -> Result<R, Status> {
-        let response = self.propose_raw(caller, idempotency_key, request_hash, body).await?;
+    /// Proposes a command, waits until it is applied, and decodes the response. The command has no idempotency key, so
+    /// its response is never stored, and it may create or check a secret.
+    pub(super) async fn propose<R: Message + Default>(&self, caller: &Caller, body: Body) -> Result<R, Status> {
+        let response = self.propose_raw(caller, String::new(), Vec::new(), body).await?;
         decode_response(response.into())
     }
 

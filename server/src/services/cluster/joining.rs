@@ -73,7 +73,7 @@ impl Api {
             lifetime_ms: i64::from(WORKER_DAYS) * DAY_MS,
         };
         let mut response: JoinWorkerResponse =
-            self.propose_secret(&Caller::with_token(Vec::new()), Body::AdmitWorker(admit)).await?;
+            self.propose(&Caller::with_token(Vec::new()), Body::AdmitWorker(admit)).await?;
         if let Some((authority, signing_request)) = authority.zip(signing_request) {
             certify_tutor(&authority, &signing_request, &mut response).map_err(|error| signing_failed(&error))?;
         }

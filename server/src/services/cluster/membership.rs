@@ -91,22 +91,26 @@ impl Api {
     async fn node_change(
         &self,
         operator: &Operator,
-        node_change: &NodeChange,
+        node: NodeId,
+        desired: DesiredState,
         dry_run: bool,
     ) -> Result<String, Status> {
-        if let NodeChange::Remove(node) = *node_change
-            && self.node.members().has_left(node)
-        {
+        if desired == DesiredState::Leave && self.node.members().has_left(node) {
             return Ok(format!("node {node} has left the cluster"));
         }
-        let text = self.check_request(node_change.to_request()).await?;
+        let (wish, kind) = match desired {
+            DesiredState::Drained => (Ask::Drain(node), Kind::Drain(node)),
+            DesiredState::Stay => (Ask::Restore(node), Kind::Restore(node)),
+            DesiredState::Leave => (Ask::Remove(node), Kind::Remove(node)),
+        };
+        let text = self.check_request(wish).await?;
         if dry_run {
             return Ok(text);
         }
-        if !node_change.is_in_effect(&self.node) {
-            self.commit_change::<()>(&operator.name, node_change.kind()).await?;
+        if self.node.members().roster().desired(node) != desired {
+            self.commit_change::<()>(&operator.name, kind).await?;
         }
-        tracing::info!(operator = operator.name, wish = ?node_change, text, "an operator's request was granted");
+        tracing::info!(operator = operator.name, ?wish, text, "an operator's request was granted");
         Ok(text)
     }
 
@@ -252,41 +256,6 @@ fn require_same_format(version: &str, format: u32) -> Result<(), Status> {
     )))
 }
 
-/// An operator's request to change a node.
-#[derive(Clone, Copy, Debug)]
-enum NodeChange {
-    Drain(NodeId),
-    Restore(NodeId),
-    Remove(NodeId),
-}
-
-impl NodeChange {
-    fn to_request(self) -> Ask {
-        match self {
-            Self::Drain(node) => Ask::Drain(node),
-            Self::Restore(node) => Ask::Restore(node),
-            Self::Remove(node) => Ask::Remove(node),
-        }
-    }
-
-    fn kind(self) -> Kind {
-        match self {
-            Self::Drain(node) => Kind::Drain(node),
-            Self::Restore(node) => Kind::Restore(node),
-            Self::Remove(node) => Kind::Remove(node),
-        }
-    }
-
-    fn is_in_effect(self, node: &node::Node) -> bool {
-        let desired = |id| node.members().roster().desired(id);
-        match self {
-            Self::Drain(node) => desired(node) == DesiredState::Drained,
-            Self::Restore(node) => desired(node) == DesiredState::Stay,
-            Self::Remove(node) => desired(node) == DesiredState::Leave,
-        }
-    }
-}
-
 pub(in crate::services) fn refused(text: String) -> Status {
     errors::status(Code::FailedPrecondition, reasons::MEMBERSHIP, text)
 }
@@ -380,7 +349,7 @@ impl Api {
         request: Request<DrainNodeRequest>,
     ) -> Result<Response<DrainNodeResponse>, Status> {
         self.for_operator(request, async |operator, DrainNodeRequest { node_id, only_ask }| {
-            let text = self.node_change(&operator, &NodeChange::Drain(node_id), only_ask).await?;
+            let text = self.node_change(&operator, node_id, DesiredState::Drained, only_ask).await?;
             Ok(DrainNodeResponse { text })
         })
         .await
@@ -391,7 +360,7 @@ impl Api {
         request: Request<RestoreNodeRequest>,
     ) -> Result<Response<RestoreNodeResponse>, Status> {
         self.for_operator(request, async |operator, RestoreNodeRequest { node_id, only_ask }| {
-            let text = self.node_change(&operator, &NodeChange::Restore(node_id), only_ask).await?;
+            let text = self.node_change(&operator, node_id, DesiredState::Stay, only_ask).await?;
             Ok(RestoreNodeResponse { text })
         })
         .await
@@ -402,7 +371,7 @@ impl Api {
         request: Request<RemoveNodeRequest>,
     ) -> Result<Response<RemoveNodeResponse>, Status> {
         self.for_operator(request, async |operator, RemoveNodeRequest { node_id, only_ask }| {
-            let text = self.node_change(&operator, &NodeChange::Remove(node_id), only_ask).await?;
+            let text = self.node_change(&operator, node_id, DesiredState::Leave, only_ask).await?;
             Ok(RemoveNodeResponse { text })
         })
         .await
@@ -439,7 +408,7 @@ impl Api {
     ) -> Result<Response<PurgeDisksResponse>, Status> {
         self.for_operator(request, async |operator, _| {
             let body = internal::command::Body::PurgeDisks(internal::PurgeDisks { operator: operator.name });
-            self.propose_secret(&Caller::with_token(Vec::new()), body).await
+            self.propose(&Caller::with_token(Vec::new()), body).await
         })
         .await
     }

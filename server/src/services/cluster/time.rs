@@ -32,7 +32,7 @@ impl Api {
                 leaderless_since_ms: Some(self.node.leaderless_since_ms()),
                 false_since_ms: request.false_since_ms,
             });
-            let _done: () = self.propose_secret(&Caller::with_token(Vec::new()), body).await?;
+            let _done: () = self.propose(&Caller::with_token(Vec::new()), body).await?;
             tracing::warn!(operator = operator.name, ahead_ms, "an operator corrected the cluster's time");
         }
         Ok(CorrectTimeResponse { text, ahead_ms })

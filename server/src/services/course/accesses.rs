@@ -110,7 +110,7 @@ impl Api {
         match self.node.leader() {
             Some(leader) if leader.is_self => {
                 let anonymous = Caller::with_token(Vec::new());
-                self.propose(&anonymous, String::new(), Vec::new(), Body::NoteAccesses(request)).await
+                self.propose(&anonymous, Body::NoteAccesses(request)).await
             }
             Some(leader) if !leader.client_address.is_empty() => {
                 // A forwarded call carries its client's address, but this call has no client. Send 0.0.0.0, which tells

@@ -20,6 +20,6 @@ impl Api {
         }
         let noted = Body::NoteAccesses(request.into_inner());
         let anonymous = Caller::with_token(Vec::new());
-        Ok(Response::new(self.propose(&anonymous, String::new(), Vec::new(), noted).await?))
+        Ok(Response::new(self.propose(&anonymous, noted).await?))
     }
 }

@@ -16,7 +16,7 @@ impl Api {
         &self,
         request: Request<v1::CreateCourseRequest>,
     ) -> Result<Response<v1::CreateCourseResponse>, Status> {
-        check::create_course(request.get_ref())?;
+        check::time_zone(&request.get_ref().time_zone)?;
         self.write(request, Body::CreateCourse).await
     }
 
@@ -24,7 +24,7 @@ impl Api {
         &self,
         request: Request<v1::UpdateCourseRequest>,
     ) -> Result<Response<v1::UpdateCourseResponse>, Status> {
-        check::update_course(request.get_ref())?;
+        check::time_zone(request.get_ref().time_zone.as_deref().unwrap_or_default())?;
         self.write(request, Body::UpdateCourse).await
     }
 
@@ -32,7 +32,7 @@ impl Api {
         &self,
         request: Request<v1::CheckCourseRequest>,
     ) -> Result<Response<v1::CheckCourseResponse>, Status> {
-        request.get_ref().course.iter().try_for_each(check::create_course)?;
+        request.get_ref().course.iter().try_for_each(|course| check::time_zone(&course.time_zone))?;
         self.read(request, courses::check_course).await
     }
 
@@ -71,7 +71,7 @@ impl Api {
         let _share = self.reserve_for_write(caller, request.encoded_len()).await?;
         let code = secrets::new_join_code().map_err(|error| errors::internal(&error.to_string()))?;
         let body = Body::SetJoinCode(SetJoinCode { request: Some(request), code_hash: code.id });
-        let response: v1::CreateJoinCodeResponse = self.propose_secret(caller, body).await?;
+        let response: v1::CreateJoinCodeResponse = self.propose(caller, body).await?;
         Ok(v1::CreateJoinCodeResponse { code: code.text, ..response })
     }
 
@@ -93,6 +93,6 @@ impl Api {
         // between using it and guessing others.
         guess.refund();
         is_valid?;
-        self.propose_secret(caller, Body::JoinByCode(JoinByCode { code_hash })).await
+        self.propose(caller, Body::JoinByCode(JoinByCode { code_hash })).await
     }
 }

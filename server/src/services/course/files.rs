@@ -22,7 +22,7 @@ impl Api {
         self.at_leader(request, async |caller, request| {
             let _share = self.reserve_for_write(&caller, request.encoded_len()).await?;
             let _place = self.chunks.enter().await?;
-            self.propose(&caller, String::new(), Vec::new(), Body::PutChunk(request)).await
+            self.propose(&caller, Body::PutChunk(request)).await
         })
         .await
     }

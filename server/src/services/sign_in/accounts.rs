@@ -24,7 +24,7 @@ impl Api {
         &self,
         request: Request<v1::CreateUserRequest>,
     ) -> Result<Response<v1::CreateUserResponse>, Status> {
-        check::create_user(request.get_ref())?;
+        check::time_zone(&request.get_ref().time_zone)?;
         self.write(request, Body::CreateUser).await
     }
 
@@ -32,7 +32,7 @@ impl Api {
         &self,
         request: Request<v1::UpdateUserRequest>,
     ) -> Result<Response<v1::UpdateUserResponse>, Status> {
-        check::update_user(request.get_ref())?;
+        check::time_zone(request.get_ref().time_zone.as_deref().unwrap_or_default())?;
         self.write(request, Body::UpdateUser).await
     }
 
@@ -120,7 +120,7 @@ impl Api {
             texts.insert(user_id, code.text);
         }
         let body = Body::SetCodes(SetCodes { codes, course, lifetime_ms: CODE_LIFETIME_MS, only_missing });
-        let mut response: v1::IssueCodesResponse = self.propose_secret(caller, body).await?;
+        let mut response: v1::IssueCodesResponse = self.propose(caller, body).await?;
         for issued in &mut response.codes {
             let user_id = issued.person.as_ref().map_or("", |person| &person.user_id);
             issued.code = texts.remove(user_id).unwrap_or_default();
@@ -141,7 +141,7 @@ impl Api {
             lifetime_ms: CODE_LIFETIME_MS,
         });
         let anonymous = Caller::with_token(Vec::new());
-        let response: v1::IssueAdminCodeResponse = self.propose_secret(&anonymous, body).await?;
+        let response: v1::IssueAdminCodeResponse = self.propose(&anonymous, body).await?;
         let issued = response.code.unwrap_or_default();
         let username = issued.person.as_ref().map_or("", |person| &person.username);
         // An administrator who forgot their password has probably been throttled after wrong guesses, so reset the

@@ -11,7 +11,7 @@ use std::time::Instant;
 use lectern_lms::{Actor, Reason, auth, validate};
 use lectern_proto::internal::v1::{ActivateAccount, IssueToken, SetPassword, UserRecord, command::Body};
 use lectern_proto::v1;
-use prost::Message;
+use prost::Message as _;
 use subtle::ConstantTimeEq as _;
 use tonic::{Request, Response, Status};
 
@@ -109,7 +109,7 @@ impl Api {
             name: label,
             lifetime_ms: SIGN_IN_LIFETIME_MS,
         });
-        let response: v1::SignInResponse = self.propose_secret(caller, body).await?;
+        let response: v1::SignInResponse = self.propose(caller, body).await?;
         Ok(v1::SignInResponse { token: secret.text, ..response })
     }
 
@@ -146,7 +146,7 @@ impl Api {
             token_name: label,
             token_lifetime_ms: SIGN_IN_LIFETIME_MS,
         });
-        let response: v1::SignInResponse = self.propose_secret(caller, body).await?;
+        let response: v1::SignInResponse = self.propose(caller, body).await?;
         Ok(v1::SignInResponse { token: secret.text, ..response })
     }
 
@@ -180,7 +180,7 @@ impl Api {
             old_password_version: identity.password_version,
             password_hash: self.passwords.hash(request.new_password).await?,
         });
-        self.propose_secret(caller, body).await
+        self.propose(caller, body).await
     }
 
     async fn create_token_on_leader(
@@ -204,7 +204,7 @@ impl Api {
             name: name.clone(),
             lifetime_ms,
         });
-        let issued: v1::SignInResponse = self.propose_secret(caller, body).await?;
+        let issued: v1::SignInResponse = self.propose(caller, body).await?;
         let info = v1::Token {
             token_id: issued.token_id,
             name,
@@ -214,16 +214,6 @@ impl Api {
             current: false,
         };
         Ok(v1::CreateTokenResponse { token: secret.text, info: Some(info) })
-    }
-
-    /// Proposes a command that creates or checks a secret. The command has no idempotency key, so its response is never
-    /// stored.
-    pub(in crate::services) async fn propose_secret<R: Message + Default>(
-        &self,
-        caller: &Caller,
-        body: Body,
-    ) -> Result<R, Status> {
-        self.propose(caller, String::new(), Vec::new(), body).await
     }
 
     /// Gets a turn to hash passwords, and counts a guess for `username`, which is untrusted input. Fails if the caller is

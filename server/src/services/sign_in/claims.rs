@@ -48,7 +48,7 @@ impl Api {
             token_name,
             token_lifetime_ms: SIGN_IN_LIFETIME_MS,
         });
-        let response: SignInResponse = self.propose_secret(caller, body).await?;
+        let response: SignInResponse = self.propose(caller, body).await?;
         Ok(SignInResponse { token: secret.text, ..response })
     }
 }

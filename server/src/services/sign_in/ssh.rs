@@ -71,7 +71,7 @@ impl Api {
         getrandom::fill(&mut random).map_err(|error| errors::internal(&error.to_string()))?;
         let body =
             Body::AddGate(AddGate { name: request.name, secret_hash: blake3::hash(&random).as_bytes().to_vec() });
-        let added: v1::AddGateResponse = self.propose_secret(caller, body).await?;
+        let added: v1::AddGateResponse = self.propose(caller, body).await?;
         let gate = added.gate.unwrap_or_default();
         Ok(v1::AddGateResponse { secret: gate::format_secret(&gate.gate_id, random), gate: Some(gate) })
     }
@@ -88,7 +88,7 @@ impl Api {
         }
         let token = auth::new_token()?;
         let body = Body::SignInWithSshKey(SignInWithSshKey { fingerprint, new_token_id: token.id });
-        let response: v1::SignInResponse = self.propose_secret(caller, body).await?;
+        let response: v1::SignInResponse = self.propose(caller, body).await?;
         Ok(v1::SignInResponse { token: token.text, ..response })
     }
 
@@ -103,7 +103,7 @@ impl Api {
         });
         // Anyone can connect to a gate, so only write a log entry if the connection was used to sign in.
         let Some(connection) = signed_in.await? else { return Ok(v1::EndGateConnectionResponse {}) };
-        self.propose_secret(caller, Body::EndGateConnection(connection)).await
+        self.propose(caller, Body::EndGateConnection(connection)).await
     }
 
     /// Verifies the call's gate pass, if there is one, and copies the pass's connection and address to `caller`.

@@ -79,7 +79,7 @@ impl Api {
         }
         let owner = Caller::with_token(token_id);
         let body = Body::TouchToken(TouchToken {});
-        if let Err(status) = self.propose::<()>(&owner, String::new(), Vec::new(), body).await {
+        if let Err(status) = self.propose::<()>(&owner, body).await {
             tracing::debug!(code = ?status.code(), "a token's last use was not noted");
         }
     }
