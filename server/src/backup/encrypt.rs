@@ -195,6 +195,7 @@ fn decode_piece(encoded: &[u8]) -> Result<Vec<u8>, EncryptError> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::store::testing::noise;
 
     const KEY: [u8; 32] = [7; 32];
 
@@ -212,17 +213,10 @@ mod tests {
         Ok(content)
     }
 
-    /// Returns incompressible pseudo-random bytes.
-    fn noise(bytes: usize) -> Vec<u8> {
-        let mut noise = vec![0; bytes];
-        blake3::Hasher::new().finalize_xof().fill(&mut noise);
-        noise
-    }
-
     #[test]
     fn round_trips_at_piece_boundaries() {
         for length in [0, 1, PIECE_BYTES - 1, PIECE_BYTES, PIECE_BYTES + 1, 3 * PIECE_BYTES] {
-            let content = noise(length);
+            let content = noise(0, length);
             assert!(decrypt_bytes(&encrypt_bytes(&content), &KEY, "test").unwrap() == content, "{length}");
         }
     }
@@ -232,7 +226,7 @@ mod tests {
         let text = b"the same words again and again, ".repeat(50_000);
         assert!(encrypt_bytes(&text).len() < text.len() / 10);
         assert!(decrypt_bytes(&encrypt_bytes(&text), &KEY, "test").unwrap() == text);
-        let noise = noise(100_000);
+        let noise = noise(0, 100_000);
         assert!(encrypt_bytes(&noise).len() < noise.len() + 200);
     }
 
@@ -262,7 +256,7 @@ mod tests {
 
     #[test]
     fn detects_missing_reordered_or_extra_pieces() {
-        let file = encrypt_bytes(&noise(3 * PIECE_BYTES + 10));
+        let file = encrypt_bytes(&noise(0, 3 * PIECE_BYTES + 10));
         let head = MAGIC.len() + SALT_BYTES;
         let piece = 4 + MAX_ENCRYPTED_BYTES;
         let (first, second) = (&file[head..head + piece], &file[head + piece..head + 2 * piece]);

@@ -116,14 +116,13 @@ fn request_checkpoint(directory: &Path) -> io::Result<(UnixStream, Response)> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::init::{self, Genesis};
     use crate::store::DataDir;
+    use crate::store::testing::bootstrap_node;
 
     #[test]
     fn waits_for_starting_node_until_timeout() {
         let temp = tempfile::tempdir().unwrap();
-        let member = init::parse_member(init::DEFAULT_MEMBER).unwrap();
-        init::bootstrap_node(&Genesis::new(vec![member], "root").unwrap().0, 1, temp.path()).unwrap();
+        bootstrap_node(temp.path());
         let mut starting = Some(DataDir::lock(temp.path()).unwrap());
         let timeout_error = Source::acquire_with_retry(temp.path(), || false).err().map(|problem| problem.to_string());
         assert!(timeout_error.is_some_and(|why| why.contains("no node answers on its socket")));

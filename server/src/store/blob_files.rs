@@ -83,19 +83,16 @@ mod tests {
     use lectern_lms::{Change, Store as _, Table};
 
     use super::*;
-    use crate::store::{AppliedMeta, Caches, StateWrite};
+    use crate::store::testing::{noise, open_state, write_state};
 
     /// Returns incompressible content for a chunk.
     fn chunk(number: u8) -> Vec<u8> {
-        let mut bytes = vec![0; 5_000];
-        blake3::Hasher::new().update(&[number]).finalize_xof().fill(&mut bytes);
-        bytes
+        noise(number.into(), 5_000)
     }
 
     fn write(state: &StateDb, chunks: impl Iterator<Item = u8>, present: bool) {
         let change = |number| Change { table: Table::Chunks, key: vec![number], value: present.then(|| chunk(number)) };
-        let changes = chunks.map(change).collect();
-        state.write(&StateWrite { changes, meta: AppliedMeta::default(), members: None }).unwrap();
+        write_state(state, 0, chunks.map(change).collect());
     }
 
     /// Flushes recent writes to a new table file and blob file, and compacts them with the existing data.
@@ -110,7 +107,7 @@ mod tests {
     /// Creates a state with eight blob files of two chunks each. The key ranges overlap, so compaction has to rewrite
     /// every table file.
     fn eight_files(dir: &Path) -> StateDb {
-        let state = StateDb::open(dir, &Caches::new(8 << 20, 8 << 20)).unwrap();
+        let state = open_state(dir);
         state.db.set_options_cf(state.column(CHUNKS), &[("disable_auto_compactions", "true")]).unwrap();
         for number in 0..8 {
             write(&state, [number, 100 + number].into_iter(), true);

@@ -211,11 +211,11 @@ mod tests {
     use std::time::{Duration, Instant};
 
     use lectern_lms::{Change, Store as _, Table};
-    use lectern_raft::{Batch, Disk as _};
     use rocksdb::{BottommostLevelCompaction, CompactOptions, DB};
 
     use super::*;
-    use crate::store::{AppliedMeta, LogDb, StateDb, StateWrite};
+    use crate::store::testing::{noise, put, write_log, write_state};
+    use crate::store::{LogDb, StateDb};
 
     const MIB: usize = 1 << 20;
     const ROWS: u64 = 3_000;
@@ -232,8 +232,7 @@ mod tests {
         let state = StateDb::open(dir, &Caches::new(64 * MIB, 64 * MIB)).unwrap();
         let tables = state.column("tables");
         let row = |row| Change { table: Table::Users, key: key(2 * row), value: Some(vec![7; 4096]) };
-        let changes = (0..ROWS).map(row).collect();
-        state.write(&StateWrite { changes, meta: AppliedMeta::default(), members: None }).unwrap();
+        write_state(&state, 0, (0..ROWS).map(row).collect());
         state.db.compact_range_cf(tables, None::<&[u8]>, None::<&[u8]>);
         drop(state);
         if matches!(index, BlockBasedIndexType::BinarySearch) {
@@ -295,24 +294,13 @@ mod tests {
         let state = StateDb::open(&temp.path().join("state"), &caches).unwrap();
         let mut most_used = 0;
         for round in 0..64_u64 {
-            // Use incompressible data.
-            let mut bytes = vec![0; MIB / 4];
-            blake3::Hasher::new().update(&round.to_be_bytes()).finalize_xof().fill(&mut bytes);
-            let mut batch = Batch::default();
-            batch.put(round.to_be_bytes(), bytes.clone());
-            log.write(&batch).unwrap();
-            let rows = bytes.chunks(4096).zip(0_u64..).map(|(part, number)| Change {
-                table: Table::Users,
-                key: [round.to_be_bytes(), number.to_be_bytes()].concat(),
-                value: Some(part.to_vec()),
-            });
-            let chunk = Change {
-                table: Table::Chunks,
-                key: blake3::hash(&bytes).as_bytes().to_vec(),
-                value: Some(bytes.clone()),
+            let bytes = noise(round, MIB / 4);
+            write_log(&log, &round.to_be_bytes(), &bytes);
+            let row = |(part, number): (&[u8], u64)| {
+                put(Table::Users, &[round.to_be_bytes(), number.to_be_bytes()].concat(), part)
             };
-            let changes = rows.chain([chunk]).collect();
-            state.write(&StateWrite { changes, meta: AppliedMeta::default(), members: None }).unwrap();
+            let chunk = put(Table::Chunks, blake3::hash(&bytes).as_bytes(), &bytes);
+            write_state(&state, 0, bytes.chunks(4096).zip(0_u64..).map(row).chain([chunk]).collect());
             for earlier in 0..round {
                 let key = [earlier.to_be_bytes(), 7_u64.to_be_bytes()].concat();
                 assert!(state.newest().value(Table::Users, &key).unwrap().is_some());

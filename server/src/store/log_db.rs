@@ -139,23 +139,20 @@ impl Disk for LogDb {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    fn caches() -> Caches {
-        Caches::new(8 << 20, 8 << 20)
-    }
+    use crate::store::testing::{caches, noise, open_log, write_log};
 
     #[test]
     fn synced_writes_survive_reopen() {
         let temp = tempfile::tempdir().unwrap();
         {
-            let log = LogDb::open(temp.path(), &caches()).unwrap();
+            let log = open_log(temp.path());
             let mut batch = Batch::default();
             batch.put(*b"e1", *b"one");
             batch.put(*b"e2", *b"two");
             log.write(&batch).unwrap();
             log.sync().unwrap();
         }
-        let log = LogDb::open(temp.path(), &caches()).unwrap();
+        let log = open_log(temp.path());
         assert_eq!(log.get(b"e1").unwrap().as_deref(), Some(&b"one"[..]));
         assert_eq!(log.scan(b"e", b"f", u64::MAX).unwrap().len(), 2);
     }
@@ -164,9 +161,7 @@ mod tests {
     fn log_is_kept_if_file_named_current_is_missing() {
         let temp = tempfile::tempdir().unwrap();
         let open = || LogDb::open(temp.path(), &caches());
-        let mut batch = Batch::default();
-        batch.put(*b"e1", *b"one");
-        open().unwrap().write(&batch).unwrap();
+        write_log(&open().unwrap(), b"e1", b"one");
         // Reopening flushes the records to a table file.
         drop(open().unwrap());
         let (current, aside) = (temp.path().join("CURRENT"), temp.path().join("aside"));
@@ -179,13 +174,9 @@ mod tests {
     #[test]
     fn space_of_deleted_entries_is_reclaimed() {
         let temp = tempfile::tempdir().unwrap();
-        let log = LogDb::open(temp.path(), &caches()).unwrap();
+        let log = open_log(temp.path());
         for entry in 0..8_u8 {
-            let mut bytes = vec![0; 1 << 20];
-            blake3::Hasher::new().update(&[entry]).finalize_xof().fill(&mut bytes);
-            let mut batch = Batch::default();
-            batch.put([b'e', entry], bytes);
-            log.write(&batch).unwrap();
+            write_log(&log, &[b'e', entry], &noise(entry.into(), 1 << 20));
         }
         log.db.flush().unwrap();
         let mut batch = Batch::default();
@@ -202,7 +193,7 @@ mod tests {
     #[test]
     fn batch_operations_are_applied_in_order() {
         let temp = tempfile::tempdir().unwrap();
-        let log = LogDb::open(temp.path(), &caches()).unwrap();
+        let log = open_log(temp.path());
         let mut batch = Batch::default();
         batch.put(*b"e5", *b"old");
         batch.delete_range(*b"e0", *b"e9");
@@ -215,7 +206,7 @@ mod tests {
     #[test]
     fn scan_respects_byte_limit() {
         let temp = tempfile::tempdir().unwrap();
-        let log = LogDb::open(temp.path(), &caches()).unwrap();
+        let log = open_log(temp.path());
         let mut batch = Batch::default();
         for key in [b"a", b"b", b"c"] {
             batch.put(*key, vec![0; 10]);

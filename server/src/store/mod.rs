@@ -51,6 +51,8 @@ mod snapshot_source;
 mod staging;
 mod state_db;
 mod stopped;
+#[cfg(test)]
+pub(crate) mod testing;
 mod torn_tail;
 mod write_limit;
 

@@ -70,14 +70,13 @@ mod tests {
     use std::fs;
 
     use super::*;
-    use crate::init::{self, Genesis};
+    use crate::store::testing::{bootstrap_node, caches};
 
     #[test]
     fn only_disposable_files_are_deleted_when_space_is_low() {
         let temp = tempfile::tempdir().unwrap();
-        let member = init::parse_member(init::DEFAULT_MEMBER).unwrap();
-        init::bootstrap_node(&Genesis::new(vec![member], "root").unwrap().0, 1, temp.path()).unwrap();
-        let (data, caches) = (DataDir::lock(temp.path()).unwrap(), Caches::new(8 << 20, 8 << 20));
+        bootstrap_node(temp.path());
+        let (data, caches) = (DataDir::lock(temp.path()).unwrap(), caches());
         let directories = [
             data.state(INITIAL_STATE),
             temp.path().join("search"),

@@ -53,20 +53,16 @@ fn newest_file(directory: &Path) -> io::Result<Option<(u64, u64)>> {
 
 #[cfg(test)]
 mod tests {
-    use lectern_raft::{Batch, Disk as _};
-
     use super::*;
-    use crate::store::{Caches, LogDb};
+    use crate::store::testing::{open_log, write_log};
 
     #[test]
     fn tells_deletion_from_rotation() {
         let temp = tempfile::tempdir().unwrap();
-        let log = LogDb::open(temp.path(), &Caches::new(8 << 20, 8 << 20)).unwrap();
+        let log = open_log(temp.path());
         let mut presence = LogPresence::new(temp.path().into());
 
-        let mut batch = Batch::default();
-        batch.ops.push(lectern_raft::Op::Put(vec![1], vec![2]));
-        log.write(&batch).unwrap();
+        write_log(&log, &[1], &[2]);
         log.db.flush().unwrap();
         assert!(!presence.is_deleted());
 

@@ -536,21 +536,14 @@ fn bounds(table: Table, from: &[u8], to: Option<&[u8]>) -> (Vec<u8>, Vec<u8>) {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    fn caches() -> Caches {
-        Caches::new(8 << 20, 8 << 20)
-    }
-
-    fn put(table: Table, key: &[u8], value: &[u8]) -> Change {
-        Change { table, key: key.to_vec(), value: Some(value.to_vec()) }
-    }
+    use crate::store::testing::{caches, open_state, put, temp_state, write_state};
 
     fn meta(index: u64) -> AppliedMeta {
         AppliedMeta { index, term: 3, conf_state: vec![1, 2], chain: [7; 32], origin: Origin::founding(5) }
     }
 
     fn sample(path: &Path) -> StateDb {
-        let state = StateDb::open(path, &caches()).unwrap();
+        let state = open_state(path);
         let changes = vec![
             put(Table::Users, b"a", b"1"),
             put(Table::Users, b"b", b"2"),
@@ -566,7 +559,7 @@ mod tests {
     fn batch_and_applied_index_survive_reopening() {
         let temp = tempfile::tempdir().unwrap();
         drop(sample(temp.path()));
-        let state = StateDb::open(temp.path(), &caches()).unwrap();
+        let state = open_state(temp.path());
         assert_eq!(state.meta().unwrap(), meta(12));
         assert_eq!(state.members().unwrap().as_deref(), Some(&b"us"[..]));
         assert_eq!(state.newest().value(Table::Users, b"b").unwrap().as_deref(), Some(&b"2"[..]));
@@ -578,10 +571,8 @@ mod tests {
         let temp = tempfile::tempdir().unwrap();
         let state = sample(temp.path());
         state.set_highest_applied(20).unwrap();
-        let path = state.path().to_owned();
-        let caches = state.caches().clone();
         drop(state);
-        let state = StateDb::open(&path, &caches).unwrap();
+        let state = open_state(temp.path());
 
         for (applied, highest) in [(13, 20), (14, 20), (21, 21)] {
             state.write(&StateWrite { changes: Vec::new(), meta: meta(applied), members: None }).unwrap();
@@ -633,9 +624,7 @@ mod tests {
         let temp = tempfile::tempdir().unwrap();
         let state = sample(temp.path());
         let read = state.read();
-        state
-            .write(&StateWrite { changes: vec![put(Table::Users, b"d", b"4")], meta: meta(13), members: None })
-            .unwrap();
+        write_state(&state, 13, vec![put(Table::Users, b"d", b"4")]);
         assert_eq!(read.value(Table::Users, b"d").unwrap(), None);
         assert_eq!(state.newest().value(Table::Users, b"d").unwrap().as_deref(), Some(&b"4"[..]));
     }
@@ -646,11 +635,9 @@ mod tests {
         let state = sample(&temp.path().join("state"));
         let copy = temp.path().join("checkpoint");
         state.checkpoint(&copy).unwrap();
-        state
-            .write(&StateWrite { changes: vec![put(Table::Users, b"d", b"4")], meta: meta(13), members: None })
-            .unwrap();
+        write_state(&state, 13, vec![put(Table::Users, b"d", b"4")]);
         assert_eq!(StateDb::checkpoint_meta(&copy, &caches()).unwrap(), meta(12));
-        let opened = StateDb::open(&copy, &caches()).unwrap();
+        let opened = open_state(&copy);
         assert_eq!(opened.newest().value(Table::Users, b"d").unwrap(), None);
         assert_eq!(opened.newest().value(Table::Chunks, b"digest").unwrap(), Some(vec![9; 10_000]));
         assert_eq!(opened.members().unwrap().as_deref(), Some(&b"us"[..]), "the unchanged membership is kept");
@@ -658,16 +645,14 @@ mod tests {
 
     #[test]
     fn new_state_has_no_applied_entry() {
-        let temp = tempfile::tempdir().unwrap();
-        let state = StateDb::open(temp.path(), &caches()).unwrap();
+        let (_temp, state) = temp_state();
         assert_eq!((state.meta().unwrap(), state.members().unwrap()), (AppliedMeta::default(), None));
     }
 
     #[cfg(target_os = "linux")]
     #[test]
     fn read_only_state_keeps_few_files_open() {
-        let temp = tempfile::tempdir().unwrap();
-        let state = StateDb::open(temp.path(), &caches()).unwrap();
+        let (temp, state) = temp_state();
         state.db.set_options_cf(state.column(CHUNKS), &[("disable_auto_compactions", "true")]).unwrap();
         for chunk in 0..50 {
             let changes = vec![put(Table::Chunks, &[chunk], &[chunk; 5_000])];

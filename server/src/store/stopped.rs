@@ -52,13 +52,8 @@ mod tests {
     use std::time::SystemTime;
 
     use super::*;
-    use crate::init::{self, Genesis};
+    use crate::store::testing::{bootstrap_node, open_state};
     use crate::store::{AppliedMeta, DataDirError, StateWrite};
-
-    fn bootstrap_node(dir: &Path) {
-        let member = init::parse_member("1=127.0.5.1:7601,127.0.5.1:7600").unwrap();
-        init::bootstrap_node(&Genesis::new(vec![member], "root").unwrap().0, 1, dir).unwrap();
-    }
 
     fn files(dir: &Path) -> BTreeMap<PathBuf, (u64, SystemTime)> {
         let mut found = BTreeMap::new();
@@ -81,7 +76,7 @@ mod tests {
         bootstrap_node(temp.path());
         let meta = AppliedMeta { index: 5, term: 2, ..AppliedMeta::default() };
         let data = DataDir::lock(temp.path()).unwrap();
-        let state = StateDb::open(&data.state(INITIAL_STATE), &Caches::new(8 << 20, 8 << 20)).unwrap();
+        let state = open_state(&data.state(INITIAL_STATE));
         state.write(&StateWrite { changes: Vec::new(), meta: meta.clone(), members: None }).unwrap();
         assert!(matches!(StoppedNode::open(temp.path()), Err(DiskProblem::DataDir(DataDirError::Locked(_)))));
         drop((state, data));

@@ -61,23 +61,16 @@ pub(super) fn truncate(dir: &Path) {
 mod tests {
     use std::fs;
 
-    use lectern_raft::{Batch, Disk as _};
+    use lectern_raft::Disk as _;
 
     use super::*;
-    use crate::store::{Caches, LogDb};
+    use crate::store::LogDb;
+    use crate::store::testing::{caches, open_log, write_log};
 
     /// The offsets at which the lost data begins in the tests: inside a block, at a block boundary, and near the end of
     /// [`LONG`] bytes.
     const LOST_FROM: [u64; 6] = [512, 4_096, 32_768, 61_440, 98_304, 99_840];
     const LONG: usize = 100_000;
-
-    fn caches() -> Caches {
-        Caches::new(8 << 20, 8 << 20)
-    }
-
-    fn open(dir: &Path) -> LogDb {
-        LogDb::open(dir, &caches()).unwrap()
-    }
 
     fn newest_log(dir: &Path) -> PathBuf {
         files(dir, |name| has_extension(name, "log")).unwrap().pop().unwrap()
@@ -100,12 +93,9 @@ mod tests {
 
     /// Writes a short value followed by `last`, and returns the log file that contains both.
     fn write(dir: &Path, last: &[u8]) -> PathBuf {
-        let log = open(dir);
-        for (key, value) in [(1_u8, &b"synced"[..]), (2, last)] {
-            let mut batch = Batch::default();
-            batch.put([key], value);
-            log.write(&batch).unwrap();
-        }
+        let log = open_log(dir);
+        write_log(&log, &[1], b"synced");
+        write_log(&log, &[2], last);
         log.sync().unwrap();
         newest_log(dir)
     }
@@ -125,8 +115,8 @@ mod tests {
             assert_eq!(values(&read_only), [b"synced"], "{from}");
             assert_eq!(size(&file), before, "a read-only open doesn't truncate the file");
             drop(read_only);
-            assert_eq!(values(&open(temp.path())), [b"synced"], "{from}");
-            assert_eq!(values(&open(temp.path())), [b"synced"], "{from}");
+            assert_eq!(values(&open_log(temp.path())), [b"synced"], "{from}");
+            assert_eq!(values(&open_log(temp.path())), [b"synced"], "{from}");
         }
     }
 
@@ -137,7 +127,7 @@ mod tests {
         let mut last = vec![7; LONG];
         last[LOG_BLOCK - 2_000..LOG_BLOCK].fill(0);
         zero_from(&write(temp.path(), &last), LOG_BLOCK as u64);
-        assert_eq!(values(&open(temp.path())), [b"synced"]);
+        assert_eq!(values(&open_log(temp.path())), [b"synced"]);
     }
 
     #[test]
@@ -147,7 +137,7 @@ mod tests {
         let newer = temp.path().join("000999.log");
         File::create(&newer).unwrap();
         resize(&newer, 5_000);
-        assert_eq!(values(&open(temp.path())), [b"synced"]);
+        assert_eq!(values(&open_log(temp.path())), [b"synced"]);
     }
 
     #[test]
@@ -157,7 +147,7 @@ mod tests {
             let last = vec![0; length];
             let file = write(temp.path(), &last);
             resize(&file, size(&file) + trailing_zeros);
-            assert_eq!(values(&open(temp.path())), [b"synced".to_vec(), last], "{length} {trailing_zeros}");
+            assert_eq!(values(&open_log(temp.path())), [b"synced".to_vec(), last], "{length} {trailing_zeros}");
         }
     }
 

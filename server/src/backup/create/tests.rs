@@ -10,7 +10,8 @@ use super::super::storage::Folder;
 use super::super::verify::{Extent, Selection, verify};
 use super::*;
 use crate::init::{self, Genesis};
-use crate::store::{AppliedMeta, DataDir, DataDirError, INITIAL_STATE, LogDb, StateWrite, StoppedNode, disk_space};
+use crate::store::testing::{bootstrap_node, noise, open_log, open_state, put};
+use crate::store::{AppliedMeta, DataDir, DataDirError, INITIAL_STATE, StateWrite, StoppedNode, disk_space};
 
 const PASSPHRASE: &[u8] = b"a passphrase for tests";
 /// Selects the newest backup. `accept_loss` is needed because a backup of a stopped node is never confirmed by a
@@ -24,20 +25,10 @@ struct Fixture {
     cluster_id: String,
 }
 
-fn caches() -> Caches {
-    Caches::new(8 << 20, 8 << 20)
-}
-
-fn put(table: Table, key: &[u8], value: Vec<u8>) -> Change {
-    Change { table, key: key.to_vec(), value: Some(value) }
-}
-
 impl Fixture {
     fn new(feature_level: u32) -> Self {
         let temp = tempfile::tempdir().unwrap();
-        let member = init::parse_member(init::DEFAULT_MEMBER).unwrap();
-        let (genesis, _) = Genesis::new(vec![member], "root").unwrap();
-        init::bootstrap_node(&genesis, 1, &temp.path().join("node")).unwrap();
+        let genesis = bootstrap_node(&temp.path().join("node"));
         let fixture =
             Self { storage: Folder::new(&temp.path().join("repository")), temp, cluster_id: genesis.cluster_id };
         Repository::init(&fixture.storage, PASSPHRASE).unwrap();
@@ -53,9 +44,9 @@ impl Fixture {
         fixture.write(
             2,
             vec![
-                put(Table::Cluster, CLUSTER_KEY.as_bytes(), encode(&cluster)),
-                put(Table::Tokens, &[7; 32], encode(&token)),
-                put(Table::Chunks, b"first", vec![1; 200_000]),
+                put(Table::Cluster, CLUSTER_KEY.as_bytes(), &encode(&cluster)),
+                put(Table::Tokens, &[7; 32], &encode(&token)),
+                put(Table::Chunks, b"first", &vec![1; 200_000]),
             ],
         );
         fixture
@@ -72,7 +63,7 @@ impl Fixture {
     /// Simulates the node running briefly and applying `changes` as entry `index`.
     fn write(&self, index: u64, changes: Vec<Change>) {
         let data = DataDir::lock(&self.node()).unwrap();
-        let state = StateDb::open(&data.state(INITIAL_STATE), &caches()).unwrap();
+        let state = open_state(&data.state(INITIAL_STATE));
         let conf_state = encode_conf_state(&ConfState { voters: vec![1], ..ConfState::default() });
         let meta = AppliedMeta { index, term: 1, conf_state, chain: [9; 32], ..AppliedMeta::default() };
         state.write(&StateWrite { changes, meta, members: None }).unwrap();
@@ -81,6 +72,11 @@ impl Fixture {
 
     fn back_up(&self) -> Created {
         create(&self.node(), &self.storage, PASSPHRASE, CreateOptions::default()).unwrap()
+    }
+
+    /// Adds a backup that no node has made.
+    fn add_manifest(&self, manifest: &Manifest) {
+        Repository::open(&self.storage, PASSPHRASE, Access::Write).unwrap().add_manifest(manifest).unwrap();
     }
 
     fn restore_to(&self, name: &str) -> Result<PathBuf, BackupError> {
@@ -115,9 +111,7 @@ fn scheduled_verification_reads_only_new_files() {
         results.remove(0).outcome.map(|verified| verified.extent)
     };
     let add_noise = |index: u64, bytes: usize| {
-        let mut noise = vec![0; bytes];
-        blake3::Hasher::new().update(&index.to_le_bytes()).finalize_xof().fill(&mut noise);
-        node.write(index, vec![put(Table::Chunks, &index.to_le_bytes(), noise)]);
+        node.write(index, vec![put(Table::Chunks, &index.to_le_bytes(), &noise(index, bytes))]);
         node.back_up();
     };
 
@@ -145,9 +139,7 @@ fn only_new_data_is_stored_by_later_backups() {
     let again = node.back_up();
     assert_eq!((again.added_files, again.manifest.added_bytes), (0, 0), "nothing has changed");
     assert_eq!(again.manifest.files, first.manifest.files);
-    let mut noise = vec![0; 300_000];
-    blake3::Hasher::new().finalize_xof().fill(&mut noise);
-    node.write(3, vec![put(Table::Chunks, b"second", noise)]);
+    node.write(3, vec![put(Table::Chunks, b"second", &noise(0, 300_000))]);
     let third = node.back_up();
     assert_eq!(third.manifest.index, 3);
     let added = third.manifest.added_bytes;
@@ -158,20 +150,15 @@ fn only_new_data_is_stored_by_later_backups() {
     let results = verify(&node.storage, PASSPHRASE, Selection::All, node.temp.path()).unwrap();
     let extents: Vec<_> = results.into_iter().map(|result| result.outcome.unwrap().extent).collect();
     assert_eq!(extents, [3, 3, 4, 4].map(|rows| Extent::Complete { rows }));
-    assert!(
-        fs::read_dir(node.temp.path()).unwrap().all(|entry| !entry
-            .unwrap()
-            .file_name()
-            .to_string_lossy()
-            .contains("verify"))
-    );
+    let mut names = fs::read_dir(node.temp.path()).unwrap().map(|entry| entry.unwrap().file_name());
+    assert!(names.all(|name| !name.to_string_lossy().contains("verify")));
 }
 
 #[test]
 fn node_can_delete_files_during_backup() {
     let node = Fixture::new(1);
     // Reopening the database moves the earlier records into immutable files.
-    node.write(3, vec![put(Table::Chunks, b"second", vec![2; 200_000])]);
+    node.write(3, vec![put(Table::Chunks, b"second", &vec![2; 200_000])]);
     let repository = Repository::open(&node.storage, PASSPHRASE, Access::Write).unwrap();
     let start_backup = |max_open_files| PendingBackup::start(&repository, &node.node(), false, max_open_files).unwrap();
     let locking_backup = start_backup(RESERVED_DESCRIPTORS);
@@ -195,9 +182,7 @@ fn node_can_delete_files_during_backup() {
 fn new_backup_sorts_after_future_dated_backup() {
     let node = Fixture::new(1);
     let ahead = Manifest { id: "7ZZZZZZZZZZZZZZZZZZZZZZZZA".into(), ..node.back_up().manifest };
-    let repository = Repository::open(&node.storage, PASSPHRASE, Access::Write).unwrap();
-    repository.add_manifest(&ahead).unwrap();
-    drop(repository);
+    node.add_manifest(&ahead);
     let latest = node.back_up().manifest;
     prune(&node.storage, PASSPHRASE, Retention::newest(1)).unwrap();
     let repository = Repository::open(&node.storage, PASSPHRASE, Access::Read).unwrap();
@@ -238,7 +223,7 @@ fn restore_creates_new_single_node_cluster() {
     // The replica only opens if the log is consistent with the state.
     drop(tables);
     drop((state, stopped));
-    let log = LogDb::open(&data.join("log"), &caches()).unwrap();
+    let log = open_log(&data.join("log"));
     let applied = lectern_raft::Applied { index: 2, term: 1, conf_state, origin: crate::conversion::FOUNDING };
     let logger = slog::Logger::root(slog::Discard, slog::o!());
     Replica::open(lectern_raft::Config::new(identity), log, applied, 1, &logger, 0).unwrap();
@@ -252,7 +237,7 @@ fn drill_from_old_backup_replaces_no_newer_one() {
     let drill = node.restore_to("drill").unwrap();
     let (cluster_id, now_ms) = (node.cluster_id.clone(), 1_790_086_400_000);
     let next_day = ClusterRecord { cluster_id, feature_level: 1, now_ms, founded_at_ms: 1, last_migration: 0 };
-    node.write(3, vec![put(Table::Cluster, CLUSTER_KEY.as_bytes(), encode(&next_day))]);
+    node.write(3, vec![put(Table::Cluster, CLUSTER_KEY.as_bytes(), &encode(&next_day))]);
     let real = node.back_up().manifest;
     let of_drill = create(&drill, &node.storage, PASSPHRASE, CreateOptions::default()).unwrap();
     assert_eq!(of_drill.other_cluster, Some(real.cluster_id));
@@ -263,7 +248,7 @@ fn drill_from_old_backup_replaces_no_newer_one() {
 #[test]
 fn restores_backup_taken_during_writes() {
     let node = Fixture::new(lectern_proto::FORMAT);
-    let state_of = |data: &DataDir| StateDb::open(&data.state(INITIAL_STATE), &caches()).unwrap();
+    let state_of = |data: &DataDir| open_state(&data.state(INITIAL_STATE));
     // Simulate entry 3 being applied during a checkpoint. The tables were flushed at entry 2, before entry 3 was
     // applied. The checkpoint's files were listed after entry 3 was applied, so they record 3 as the highest applied
     // index.
@@ -273,7 +258,7 @@ fn restores_backup_taken_during_writes() {
     assert_eq!(state_of(&DataDir::lock(&node.node()).unwrap()).highest_applied().unwrap(), 3);
     node.back_up();
     let data = DataDir::lock(&node.restore_to("restored").unwrap()).unwrap();
-    let log = LogDb::open(&data.root().join("log"), &caches()).unwrap();
+    let log = open_log(&data.root().join("log"));
     lectern_raft::require_applied(&log, state_of(&data).highest_applied().unwrap()).unwrap();
 }
 
@@ -306,10 +291,8 @@ fn restore_rejects_newer_backup_with_less_data() {
     let node = Fixture::new(1);
     let complete = Manifest { id: "7ZZZZZZZZZZZZZZZZZZZZZZZZA".into(), confirmed: true, ..node.back_up().manifest };
     let stale = Manifest { id: "7ZZZZZZZZZZZZZZZZZZZZZZZZB".into(), index: 1, confirmed: false, ..complete.clone() };
-    let repository = Repository::open(&node.storage, PASSPHRASE, Access::Write).unwrap();
-    repository.add_manifest(&complete).unwrap();
-    repository.add_manifest(&stale).unwrap();
-    drop(repository);
+    node.add_manifest(&complete);
+    node.add_manifest(&stale);
     let restored = |backup: Option<&str>| {
         let member = init::parse_member(init::DEFAULT_MEMBER).unwrap();
         let choice = RestoreOptions { backup, accept_loss: false };
@@ -325,9 +308,7 @@ fn verify_and_restore_require_enough_free_space() {
     let node = Fixture::new(1);
     let mut huge = Manifest { id: "7ZZZZZZZZZZZZZZZZZZZZZZZZA".into(), ..node.back_up().manifest };
     huge.files[0].bytes = 1 << 60;
-    let repository = Repository::open(&node.storage, PASSPHRASE, Access::Write).unwrap();
-    repository.add_manifest(&huge).unwrap();
-    drop(repository);
+    node.add_manifest(&huge);
     let verified = verify(&node.storage, PASSPHRASE, Selection::Newest, node.temp.path());
     assert!(matches!(verified, Err(BackupError::InsufficientSpace { .. })));
     assert!(matches!(node.restore_to("restored"), Err(BackupError::InsufficientSpace { .. })));
@@ -369,7 +350,7 @@ fn backup_fails_if_state_is_missing_or_from_another_cluster() {
     let node = Fixture::new(1);
     let backup_error = || create(&node.node(), &node.storage, PASSPHRASE, CreateOptions::default()).unwrap_err();
     let other_cluster = ClusterRecord { cluster_id: "another".into(), ..ClusterRecord::default() };
-    node.write(3, vec![put(Table::Cluster, CLUSTER_KEY.as_bytes(), encode(&other_cluster))]);
+    node.write(3, vec![put(Table::Cluster, CLUSTER_KEY.as_bytes(), &encode(&other_cluster))]);
     assert!(matches!(backup_error(), BackupError::Damaged { .. }));
     fs::remove_dir_all(node.node().join("state")).unwrap();
     assert!(backup_error().to_string().contains("no state yet"));
@@ -415,10 +396,8 @@ fn restore_asks_which_cluster() {
 fn next_backup_replaces_damaged_files() {
     let node = Fixture::new(1);
     age::record(&node.node(), &node.storage, node.back_up().manifest.created_at_ms, None).unwrap();
-    for folder in fs::read_dir(node.repository().join("objects")).unwrap() {
-        for object in fs::read_dir(folder.unwrap().path()).unwrap() {
-            fs::write(object.unwrap().path(), "damaged").unwrap();
-        }
+    for object in node.objects() {
+        fs::write(object, "damaged").unwrap();
     }
     let is_intact = || {
         let results = verify(&node.storage, PASSPHRASE, Selection::All, node.temp.path()).unwrap();
@@ -434,9 +413,7 @@ fn next_backup_replaces_damaged_files() {
 #[test]
 fn truncated_object_is_stored_again() {
     let node = Fixture::new(1);
-    let mut noise = vec![0; 300_000];
-    blake3::Hasher::new().finalize_xof().fill(&mut noise);
-    node.write(3, vec![put(Table::Chunks, b"noise", noise)]);
+    node.write(3, vec![put(Table::Chunks, b"noise", &noise(0, 300_000))]);
     // Opening the state again moves the noise from RocksDB's log into an immutable file.
     node.write(4, Vec::new());
     let first = node.back_up().manifest;
@@ -489,7 +466,7 @@ fn both_histories_are_kept_until_one_is_dropped() {
     let first = node.back_up().manifest;
     // A backup that the node's disk has forgotten.
     let lost = Manifest { id: "7ZZZZZZZZZZZZZZZZZZZZZZZZA".into(), index: 3, is_journaled: true, ..first };
-    Repository::open(&node.storage, PASSPHRASE, Access::Write).unwrap().add_manifest(&lost).unwrap();
+    node.add_manifest(&lost);
     node.write(9, Vec::new());
 
     assert_eq!(node.back_up().other_history.as_ref(), Some(&lost));

@@ -3,25 +3,13 @@ use std::cell::Cell;
 use lectern_lms::{Change, Store as _, Table, to_hex};
 
 use super::*;
-use crate::store::{AppliedMeta, Caches, StateWrite};
+use crate::store::testing::{noise, open_state, temp_state, write_state};
 
 const SMALL: usize = 100;
 const LARGE: usize = 10_000;
 
-/// Returns incompressible bytes, so that a search can find the bytes even in a compressed file.
-fn random(seed: u8, length: usize) -> Vec<u8> {
-    let mut bytes = vec![0; length];
-    blake3::Hasher::new().update(&[seed]).finalize_xof().fill(&mut bytes);
-    bytes
-}
-
-fn open(dir: &Path) -> StateDb {
-    StateDb::open(dir, &Caches::new(8 << 20, 8 << 20)).unwrap()
-}
-
 fn write(state: &StateDb, table: Table, key: &[u8], value: Option<Vec<u8>>) {
-    let changes = vec![Change { table, key: key.to_vec(), value }];
-    state.write(&StateWrite { changes, meta: AppliedMeta::default(), members: None }).unwrap();
+    write_state(state, 0, vec![Change { table, key: key.to_vec(), value }]);
 }
 
 /// Returns the names of the files that contain the first 16 bytes of `value`, either raw or in hexadecimal.
@@ -39,9 +27,8 @@ fn files_with(dir: &Path, value: &[u8]) -> Vec<String> {
 /// the info log mentions it as the boundary of a compacted range.
 #[test]
 fn purging_removes_deleted_keys_and_values_from_disk() {
-    let temp = tempfile::tempdir().unwrap();
-    let state = open(temp.path());
-    let (name, text, kept) = (random(1, 16), random(2, SMALL), random(3, SMALL));
+    let (temp, state) = temp_state();
+    let (name, text, kept) = (noise(1, 16), noise(2, SMALL), noise(3, SMALL));
     write(&state, Table::UsersByName, &name, Some(text.clone()));
     state.db.compact_range_cf(state.column(TABLES), None::<&[u8]>, None::<&[u8]>);
     write(&state, Table::Courses, b"kept", Some(kept.clone()));
@@ -54,15 +41,14 @@ fn purging_removes_deleted_keys_and_values_from_disk() {
     assert_eq!((files_with(temp.path(), &name), files_with(temp.path(), &text)), (vec![], vec![]));
     assert_eq!(files_with(temp.path(), &kept).len(), 1);
     drop(state);
-    assert_eq!(open(temp.path()).newest().value(Table::Courses, b"kept").unwrap(), Some(kept));
+    assert_eq!(open_state(temp.path()).newest().value(Table::Courses, b"kept").unwrap(), Some(kept));
 }
 
 #[test]
 fn only_affected_blob_files_are_copied_by_purge() {
-    let temp = tempfile::tempdir().unwrap();
-    let state = open(temp.path());
+    let (temp, state) = temp_state();
     // Write three blob files with two chunks each. Chunk 6 is so small that RocksDB stores it in a table file instead.
-    let chunk = |number: u8| random(number, if number == 6 { SMALL } else { LARGE });
+    let chunk = |number: u8| noise(number.into(), if number == 6 { SMALL } else { LARGE });
     for number in 0..7 {
         write(&state, Table::Chunks, &[number], Some(chunk(number)));
         if number % 2 == 1 {
@@ -82,7 +68,7 @@ fn only_affected_blob_files_are_copied_by_purge() {
     state.purge(&pace).unwrap();
     assert_eq!(copied.get(), LARGE);
     drop(state);
-    let state = open(temp.path());
+    let state = open_state(temp.path());
     for number in 0..7 {
         let is_kept = ![2, 6].contains(&number);
         assert_eq!(files_with(temp.path(), &chunk(number)).len(), usize::from(is_kept), "chunk {number}");
@@ -93,9 +79,8 @@ fn only_affected_blob_files_are_copied_by_purge() {
 /// The first compaction skips the file, as it does if an automatic compaction has just moved that file.
 #[test]
 fn skipped_file_is_compacted_again() {
-    let temp = tempfile::tempdir().unwrap();
-    let state = open(temp.path());
-    write(&state, Table::Users, b"ada", Some(random(1, SMALL)));
+    let (temp, state) = temp_state();
+    write(&state, Table::Users, b"ada", Some(noise(1, SMALL)));
     state.sync().unwrap();
 
     let list = || {
@@ -118,9 +103,8 @@ fn skipped_file_is_compacted_again() {
 /// If the purge didn't wait, its compaction would keep the old value for the reader.
 #[test]
 fn purge_waits_for_older_readers() {
-    let temp = tempfile::tempdir().unwrap();
-    let state = open(temp.path());
-    let text = random(1, SMALL);
+    let (temp, state) = temp_state();
+    let text = noise(1, SMALL);
     write(&state, Table::Users, b"ada", Some(text.clone()));
     let reader = Cell::new(Some(state.read()));
     write(&state, Table::Users, b"ada", None);
@@ -140,10 +124,9 @@ fn purge_waits_for_older_readers() {
 #[ignore = "slow"]
 fn interrupted_purge_can_be_repeated() {
     for steps in 0..8 {
-        let temp = tempfile::tempdir().unwrap();
-        let state = open(temp.path());
-        for number in 0..3 {
-            write(&state, Table::Chunks, &[number], Some(random(number, LARGE)));
+        let (temp, state) = temp_state();
+        for number in 0..3_u8 {
+            write(&state, Table::Chunks, &[number], Some(noise(number.into(), LARGE)));
         }
         state.sync().unwrap();
         write(&state, Table::Chunks, &[1], None);
@@ -151,9 +134,9 @@ fn interrupted_purge_can_be_repeated() {
         let pace = |_| if left.replace(left.get() - 1) > 0 { Ok(()) } else { Err(PurgeError::Interrupted) };
         assert!(matches!(state.purge(&pace), Err(PurgeError::Interrupted)));
         drop(state);
-        let state = open(temp.path());
+        let state = open_state(temp.path());
         state.purge(&|_| Ok(())).unwrap();
-        assert_eq!(files_with(temp.path(), &random(1, LARGE)), [""; 0], "after {steps} steps");
-        assert_eq!(state.newest().value(Table::Chunks, &[2]).unwrap(), Some(random(2, LARGE)));
+        assert_eq!(files_with(temp.path(), &noise(1, LARGE)), [""; 0], "after {steps} steps");
+        assert_eq!(state.newest().value(Table::Chunks, &[2]).unwrap(), Some(noise(2, LARGE)));
     }
 }

@@ -4,24 +4,8 @@ use std::sync::atomic::AtomicBool;
 use lectern_lms::{Overlay, Store, StoreExt, encode};
 use lectern_proto::internal::v1::CourseRecord;
 
-use super::super::{AppliedMeta, Caches, StateDb, StateWrite};
 use super::*;
-
-fn put(table: Table, key: &[u8], value: &[u8]) -> Change {
-    Change { table, key: key.to_vec(), value: Some(value.to_vec()) }
-}
-
-fn delete(table: Table, key: &[u8]) -> Change {
-    Change { table, key: key.to_vec(), value: None }
-}
-
-fn open(path: &std::path::Path) -> StateDb {
-    StateDb::open(path, &Caches::new(8 << 20, 8 << 20)).unwrap()
-}
-
-fn write(state: &StateDb, index: u64, changes: Vec<Change>) {
-    state.write(&StateWrite { changes, meta: AppliedMeta { index, ..AppliedMeta::default() }, members: None }).unwrap();
-}
+use crate::store::testing::{delete, put, temp_state, write_state};
 
 fn group(assignment: u8, user: u8) -> Vec<u8> {
     [[assignment; 26], [user; 26]].concat()
@@ -76,30 +60,28 @@ fn shared_course(store: &dyn Store) -> Option<Arc<CourseRecord>> {
 
 #[test]
 fn decoded_record_is_shared_until_it_changes() {
-    let temp = tempfile::tempdir().unwrap();
-    let state = open(temp.path());
+    let (_temp, state) = temp_state();
     assert_eq!(shared_course(&state.read()), None);
 
-    write(&state, 1, vec![put(Table::Courses, b"a", &course_row("old"))]);
+    write_state(&state, 1, vec![put(Table::Courses, b"a", &course_row("old"))]);
     let earlier = state.read();
     let first = shared_course(&earlier).unwrap();
     assert!(Arc::ptr_eq(&first, &shared_course(&state.newest()).unwrap()));
 
-    write(&state, 2, vec![put(Table::Courses, b"a", &course_row("new"))]);
+    write_state(&state, 2, vec![put(Table::Courses, b"a", &course_row("new"))]);
     for _ in 0..2 {
         assert_eq!(shared_course(&earlier).unwrap().syllabus, "old");
         assert_eq!(shared_course(&state.read()).unwrap().syllabus, "new");
     }
 
-    write(&state, 3, vec![delete(Table::Courses, b"a")]);
+    write_state(&state, 3, vec![delete(Table::Courses, b"a")]);
     assert_eq!(shared_course(&state.read()), None);
 }
 
 #[test]
 fn unwritten_changes_hide_decoded_record() {
-    let temp = tempfile::tempdir().unwrap();
-    let state = open(temp.path());
-    write(&state, 1, vec![put(Table::Courses, b"a", &course_row("old"))]);
+    let (_temp, state) = temp_state();
+    write_state(&state, 1, vec![put(Table::Courses, b"a", &course_row("old"))]);
     let newest = state.newest();
     let mut overlay = Overlay::new(&newest);
     assert_eq!(shared_course(&overlay).unwrap().syllabus, "old");
@@ -117,10 +99,9 @@ fn unwritten_changes_hide_decoded_record() {
 
 #[test]
 fn decoded_records_have_a_size_limit() {
-    let temp = tempfile::tempdir().unwrap();
-    let state = open(temp.path());
+    let (_temp, state) = temp_state();
     for (index, bytes, is_shared) in [(1, 2 * MAX_VALUE_BYTES, true), (2, MAX_SHARED_BYTES, false)] {
-        write(&state, index, vec![put(Table::Courses, b"a", &course_row(&"x".repeat(bytes)))]);
+        write_state(&state, index, vec![put(Table::Courses, b"a", &course_row(&"x".repeat(bytes)))]);
         let first = shared_course(&state.read()).unwrap();
         let second = shared_course(&state.read()).unwrap();
         assert_eq!(Arc::ptr_eq(&first, &second), is_shared, "{bytes} bytes");
@@ -176,8 +157,7 @@ fn eviction_keeps_memory_bounded_and_hot_entries_cached() {
 
 #[test]
 fn cached_last_row_is_correct_after_puts_and_deletes() {
-    let temp = tempfile::tempdir().unwrap();
-    let state = open(temp.path());
+    let (_temp, state) = temp_state();
     let (mine, other) = (group(1, 1), group(1, 2));
     let checked_last_row = |index| {
         let (newest, read) = (last_row(&state.newest(), &mine), last_row(&state.read(), &mine));
@@ -185,27 +165,26 @@ fn cached_last_row_is_correct_after_puts_and_deletes() {
         newest
     };
     assert_eq!(checked_last_row(0), None);
-    write(&state, 1, vec![put(Table::Submissions, &attempt(&mine, 1), b"1")]);
+    write_state(&state, 1, vec![put(Table::Submissions, &attempt(&mine, 1), b"1")]);
     assert_eq!(checked_last_row(1), Some(b"1".to_vec()));
-    write(&state, 2, vec![put(Table::Submissions, &attempt(&other, 9), b"other")]);
+    write_state(&state, 2, vec![put(Table::Submissions, &attempt(&other, 9), b"other")]);
     assert_eq!(checked_last_row(2), Some(b"1".to_vec()));
     let two =
         vec![put(Table::Submissions, &attempt(&mine, 2), b"2"), put(Table::Submissions, &attempt(&mine, 3), b"3")];
-    write(&state, 3, two);
+    write_state(&state, 3, two);
     assert_eq!(checked_last_row(3), Some(b"3".to_vec()));
-    write(&state, 4, vec![put(Table::Submissions, &attempt(&mine, 2), b"2 again")]);
+    write_state(&state, 4, vec![put(Table::Submissions, &attempt(&mine, 2), b"2 again")]);
     assert_eq!(checked_last_row(4), Some(b"3".to_vec()));
-    write(&state, 5, vec![put(Table::Submissions, &attempt(&mine, 3), b"3 again")]);
+    write_state(&state, 5, vec![put(Table::Submissions, &attempt(&mine, 3), b"3 again")]);
     assert_eq!(checked_last_row(5), Some(b"3 again".to_vec()));
-    write(&state, 6, vec![delete(Table::Submissions, &attempt(&mine, 3))]);
+    write_state(&state, 6, vec![delete(Table::Submissions, &attempt(&mine, 3))]);
     assert_eq!(checked_last_row(6), Some(b"2 again".to_vec()));
 }
 
 /// Most of a student's queries scan their late-work requests, and most students have none.
 #[test]
 fn empty_group_is_cached_until_row_is_added() {
-    let temp = tempfile::tempdir().unwrap();
-    let state = open(temp.path());
+    let (_temp, state) = temp_state();
     let (table, order, limit) = (Table::ExtensionRequestsByUser, Order::Ascending, 10_000);
     let mine = group(1, 1);
     let to = lectern_lms::prefix_end(&mine);
@@ -213,75 +192,71 @@ fn empty_group_is_cached_until_row_is_added() {
     assert_eq!(count(), 0);
     let range = Range { table, from: &mine, to: to.as_deref(), order, limit };
     assert_eq!(state.record_cache.rows(&range, 0), Some(Rows::new()));
-    write(&state, 1, vec![put(table, &attempt(&mine, 1), b"hw1")]);
+    write_state(&state, 1, vec![put(table, &attempt(&mine, 1), b"hw1")]);
     assert_eq!(count(), 1);
-    write(&state, 2, vec![delete(table, &attempt(&mine, 1))]);
+    write_state(&state, 2, vec![delete(table, &attempt(&mine, 1))]);
     assert_eq!(count(), 0);
 }
 
 #[test]
 fn courses_and_exams_are_cached_for_each_person() {
     for table in [Table::EnrollmentsByUser, Table::RunningExams] {
-        let temp = tempfile::tempdir().unwrap();
-        let state = open(temp.path());
+        let (_temp, state) = temp_state();
         let count = |user| state.read().prefix(table, [user; 26].as_slice(), None, Order::Ascending, 10).unwrap().len();
         assert_eq!([count(1), count(2)], [0, 0]);
         let to = lectern_lms::prefix_end(&[1; 26]);
         let range = Range { table, from: &[1; 26], to: to.as_deref(), order: Order::Ascending, limit: 10 };
         assert_eq!(state.record_cache.rows(&range, 0), Some(Rows::new()));
 
-        write(&state, 1, vec![put(table, &group(1, 9), b"course")]);
+        write_state(&state, 1, vec![put(table, &group(1, 9), b"course")]);
         assert_eq!([count(1), count(2)], [1, 0]);
 
-        write(&state, 2, vec![delete(table, &group(1, 9))]);
+        write_state(&state, 2, vec![delete(table, &group(1, 9))]);
         assert_eq!([count(1), count(2)], [0, 0]);
     }
 }
 
 #[test]
 fn question_bank_is_cached_until_a_question_changes() {
-    let temp = tempfile::tempdir().unwrap();
-    let state = open(temp.path());
+    let (_temp, state) = temp_state();
     let (table, order, limit) = (Table::Items, Order::Ascending, 1_000);
     let course = [1; 26];
     let read = || state.read().prefix(table, course.as_slice(), None, order, limit).unwrap();
-    write(&state, 1, (0..200).map(|number| put(table, &attempt(&course, number), &[0; 100])).collect());
+    write_state(&state, 1, (0..200).map(|number| put(table, &attempt(&course, number), &[0; 100])).collect());
 
     let bank = read();
     let to = lectern_lms::prefix_end(&course);
     let range = Range { table, from: &course, to: to.as_deref(), order, limit };
     assert_eq!((bank.len(), state.record_cache.rows(&range, 1)), (200, Some(bank)));
 
-    write(&state, 2, vec![put(table, &attempt(&course, 7), b"archived")]);
+    write_state(&state, 2, vec![put(table, &attempt(&course, 7), b"archived")]);
     assert_eq!(read()[7].1, b"archived");
 }
 
 #[test]
 fn outages_before_a_date_are_cached_until_the_next_outage() {
-    let temp = tempfile::tempdir().unwrap();
-    let state = open(temp.path());
+    let (_temp, state) = temp_state();
     let table = Table::Outages;
     let latest_before = |store: &dyn Store, date: u8| {
         let rows = store.range(table, &[], Some(&[date]), Order::Descending, 1).unwrap();
         rows.first().map(|(key, _)| key[0])
     };
-    write(&state, 1, vec![put(table, &[10], b"outage")]);
+    write_state(&state, 1, vec![put(table, &[10], b"outage")]);
     let earlier = state.read();
     assert_eq!([5, 15, 25].map(|date| latest_before(&earlier, date)), [None, Some(10), Some(10)]);
     let range = Range { table, from: &[], to: Some(&[5]), order: Order::Descending, limit: 1 };
     assert_eq!(state.record_cache.rows(&range, 1), Some(Rows::new()));
 
-    write(&state, 2, vec![put(table, &[20], b"outage")]);
+    write_state(&state, 2, vec![put(table, &[20], b"outage")]);
     assert_eq!([5, 15, 25].map(|date| latest_before(&state.read(), date)), [None, Some(10), Some(20)]);
     assert_eq!(latest_before(&earlier, 25), Some(10));
 }
 
 #[test]
 fn non_group_ranges_bypass_cache() {
-    let temp = tempfile::tempdir().unwrap();
-    let state = open(temp.path());
+    let (_temp, state) = temp_state();
     let mine = group(1, 1);
-    write(&state, 1, (1..=3).map(|number| put(Table::Submissions, &attempt(&mine, number), b"x")).collect());
+    write_state(&state, 1, (1..=3).map(|number| put(Table::Submissions, &attempt(&mine, number), b"x")).collect());
     let rows = |after: u32| {
         state
             .read()
@@ -298,8 +273,7 @@ fn non_group_ranges_bypass_cache() {
 fn concurrent_readers_see_consistent_snapshots() {
     const KEYS: u8 = 8;
     const BATCHES: u64 = 4_000;
-    let temp = tempfile::tempdir().unwrap();
-    let state = open(temp.path());
+    let (_temp, state) = temp_state();
     let (mine, done) = (group(3, 4), AtomicBool::new(false));
     let batch = |index: u64| {
         let value = index.to_be_bytes();
@@ -307,7 +281,7 @@ fn concurrent_readers_see_consistent_snapshots() {
         changes.push(put(Table::Submissions, &attempt(&mine, u32::try_from(index).unwrap()), &value));
         changes
     };
-    write(&state, 1, batch(1));
+    write_state(&state, 1, batch(1));
     assert_eq!(state.read().value(Table::Users, &[0]).unwrap(), Some(1_u64.to_be_bytes().to_vec()));
     let read = |seed: u64| {
         let mut reads = 0_u64;
@@ -330,7 +304,7 @@ fn concurrent_readers_see_consistent_snapshots() {
             threads.spawn(move || read(seed));
         }
         for index in 2..=BATCHES {
-            write(&state, index, batch(index));
+            write_state(&state, index, batch(index));
         }
         done.store(true, Ordering::Relaxed);
     });

@@ -1,33 +1,21 @@
 use std::fs;
 use std::io::{Read as _, Seek as _, SeekFrom, Write as _};
 
-use lectern_lms::{Change, Store as _, Table};
-use lectern_raft::{Batch, Disk as _};
+use lectern_lms::{Store as _, Table};
+use lectern_raft::Disk as _;
 
 use super::*;
 use crate::store::record_files::has_extension;
-use crate::store::{AppliedMeta, Caches, StateWrite};
-
-fn caches() -> Caches {
-    Caches::new(8 << 20, 8 << 20)
-}
-
-/// Returns `length` incompressible bytes.
-fn noise(seed: u64, length: usize) -> Vec<u8> {
-    let mut bytes = vec![0; length];
-    blake3::Hasher::new().update(&seed.to_be_bytes()).finalize_xof().fill(&mut bytes);
-    bytes
-}
+use crate::store::testing::{caches, noise, open_log, open_state, put, write_log, write_state};
 
 /// Creates a state in `<data>/state/s` with 200 users and eight chunks, all flushed to table and blob files.
 fn state_dir(data: &Path) -> PathBuf {
     let dir = data.join("state").join("s");
-    let state = StateDb::open(&dir, &caches()).unwrap();
-    let users = (0..200_u64).map(|user| (Table::Users, user.to_be_bytes().to_vec(), noise(user, 100)));
+    let state = open_state(&dir);
+    let users = (0..200_u64).map(|user| put(Table::Users, &user.to_be_bytes(), &noise(user, 100)));
     let chunks = (0..8).map(|chunk| noise(chunk, 30_000));
-    let chunks = chunks.map(|chunk| (Table::Chunks, blake3::hash(&chunk).as_bytes().to_vec(), chunk));
-    let changes = users.chain(chunks).map(|(table, key, value)| Change { table, key, value: Some(value) });
-    state.write(&StateWrite { changes: changes.collect(), meta: AppliedMeta::default(), members: None }).unwrap();
+    let chunks = chunks.map(|chunk| put(Table::Chunks, blake3::hash(&chunk).as_bytes(), &chunk));
+    write_state(&state, 0, users.chain(chunks).collect());
     for column in STATE_COLUMNS {
         state.db.flush_cf(state.column(column)).unwrap();
     }
@@ -78,7 +66,7 @@ fn assert_error_names_file(problem: &ScrubProblem, damaged: &Path) {
 }
 
 fn assert_reads_are_correct(dir: &Path, flipped_at: u64) {
-    let state = StateDb::open(dir, &caches()).unwrap();
+    let state = open_state(dir);
     for user in 0..200_u64 {
         let found = state.read().value(Table::Users, &user.to_be_bytes());
         assert_eq!(found, Ok(Some(noise(user, 100))), "with a flipped bit at {flipped_at}");
@@ -106,7 +94,7 @@ fn damaged_reads_stay_counted_until_a_scrub_finds_no_damage() {
     let temp = tempfile::tempdir().unwrap();
     let dir = state_dir(temp.path());
     flip(&largest(&dir, |name| has_extension(name, "sst")));
-    let state = StateDb::open(&dir, &caches()).unwrap();
+    let state = open_state(&dir);
     assert_eq!(state.damaged_reads(), 0);
     let failed = |user: &u64| state.read().value(Table::Users, &user.to_be_bytes()).is_err();
     let failed = (0..200).filter(failed).count() as u64;
@@ -167,9 +155,8 @@ fn reports_corrupt_blob_file() {
 fn detects_chunk_with_wrong_digest() {
     let temp = tempfile::tempdir().unwrap();
     let dir = temp.path().join("state").join("s");
-    let state = StateDb::open(&dir, &caches()).unwrap();
-    let changes = vec![Change { table: Table::Chunks, key: vec![7; 32], value: Some(noise(1, 9_000)) }];
-    state.write(&StateWrite { changes, meta: AppliedMeta::default(), members: None }).unwrap();
+    let state = open_state(&dir);
+    write_state(&state, 0, vec![put(Table::Chunks, &[7; 32], &noise(1, 9_000))]);
     let problem = state.scrub_copy(&temp.path().join("copy")).unwrap().read(CHUNKS, None, 1 << 20).unwrap_err();
     assert!(problem.to_string().contains("digest"), "{problem}");
 }
@@ -178,11 +165,9 @@ fn detects_chunk_with_wrong_digest() {
 fn detects_log_corruption_before_and_after_flush() {
     let temp = tempfile::tempdir().unwrap();
     let dir = temp.path().join("log");
-    let log = LogDb::open(&dir, &caches()).unwrap();
+    let log = open_log(&dir);
     for entry in 0..300_u64 {
-        let mut batch = Batch::default();
-        batch.put(entry.to_be_bytes(), noise(entry, 1_000));
-        log.write(&batch).unwrap();
+        write_log(&log, &entry.to_be_bytes(), &noise(entry, 1_000));
     }
     log.sync().unwrap();
     // A log that is still being written must not be reported as damaged.

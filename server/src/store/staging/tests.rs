@@ -1,12 +1,9 @@
-use lectern_lms::{Change, Store as _, Table};
+use lectern_lms::{Store as _, Table};
 use lectern_proto::internal::v1::SnapshotRow;
 
 use super::*;
+use crate::store::testing::{caches, open_state, put};
 use crate::store::{AppliedMeta, SnapshotSource, StateWrite, resume_position};
-
-fn caches() -> Caches {
-    Caches::new(8 << 20, 8 << 20)
-}
 
 fn bytes_of_chunk(number: u8) -> Vec<u8> {
     vec![number; 20_000]
@@ -18,17 +15,9 @@ fn digest_of_chunk(number: u8) -> Vec<u8> {
 
 /// Creates a state with the given chunks and 500 users whose values start with `name`.
 fn state(path: &Path, name: &str, chunks: &[u8]) -> StateDb {
-    let state = StateDb::open(path, &caches()).unwrap();
-    let users = (0..500_u32).map(|user| Change {
-        table: Table::Users,
-        key: user.to_be_bytes().to_vec(),
-        value: Some(format!("{name} {user}").into_bytes()),
-    });
-    let chunks = chunks.iter().map(|number| Change {
-        table: Table::Chunks,
-        key: digest_of_chunk(*number),
-        value: Some(bytes_of_chunk(*number)),
-    });
+    let state = open_state(path);
+    let users = (0..500_u32).map(|user| put(Table::Users, &user.to_be_bytes(), format!("{name} {user}").as_bytes()));
+    let chunks = chunks.iter().map(|number| put(Table::Chunks, &digest_of_chunk(*number), &bytes_of_chunk(*number)));
     let meta = AppliedMeta { index: 7, term: 2, conf_state: name.into(), chain: [1; 32], ..AppliedMeta::default() };
     state.write(&StateWrite { changes: users.chain(chunks).collect(), meta, members: Some(name.into()) }).unwrap();
     state
@@ -94,7 +83,7 @@ fn fetches_missing_chunks_and_drops_stale_ones() {
     assert_eq!(send_chunks(&source, &staging), 2);
     staging.finish().unwrap();
 
-    let staged = StateDb::open(&path, &caches()).unwrap();
+    let staged = open_state(&path);
     assert_eq!(staged.meta().unwrap().conf_state, b"new");
     assert_eq!(staged.members().unwrap().as_deref(), Some(&b"new"[..]));
     assert_eq!(staged.newest().value(Table::Users, &[0, 0, 1, 0]).unwrap().as_deref(), Some(&b"new 256"[..]));
@@ -134,7 +123,7 @@ fn transfer_resumes_from_last_flush() {
     assert_eq!(send_chunks(&source, &staging), 1);
     staging.check_rows(sum.rows, &sum.digest).unwrap();
     staging.finish().unwrap();
-    assert_eq!(chunks_in(&StateDb::open(&path, &caches()).unwrap()), [1, 2, 3]);
+    assert_eq!(chunks_in(&open_state(&path)), [1, 2, 3]);
 }
 
 /// Simulates a crash. Closing the database flushes its data, so this function then restores the files as they were
