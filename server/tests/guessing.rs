@@ -24,7 +24,7 @@ use tonic::transport::Endpoint;
 use tonic::{Code, Request, Status};
 
 use crate::TIMEOUT;
-use crate::single_node::{TestNode, start, start_with};
+use crate::single_node::TestNode;
 
 /// Signs in with a wrong password. The call has forged headers, which claim that a node forwarded it for a client at
 /// another address.
@@ -59,9 +59,8 @@ async fn first_guess(client: &mut AuthServiceClient<tonic::transport::Channel>) 
 /// The client connects from a cluster member's IP address, but its forwarding headers still aren't trusted.
 #[tokio::test(flavor = "multi_thread")]
 async fn forged_address_does_not_evade_rate_limit() {
-    let test_node = TestNode::new();
-    let (address, _) = start(&test_node).await;
-    let mut client = AuthServiceClient::connect(address).await.unwrap();
+    let test_node = TestNode::start().await;
+    let mut client = AuthServiceClient::connect(test_node.address.clone()).await.unwrap();
     let first = first_guess(&mut client).await;
     assert_eq!(first.code(), Code::Unauthenticated, "{first:?}");
     // The required delay doubles after each guess, so even a slow machine eventually hits the limit. If the node
@@ -80,8 +79,8 @@ async fn forged_address_does_not_evade_rate_limit() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow"]
 async fn concurrent_sign_ins_are_limited_per_address() {
-    let test_node = TestNode::new();
-    let mut client = AuthServiceClient::connect(start(&test_node).await.0).await.unwrap();
+    let test_node = TestNode::start().await;
+    let mut client = AuthServiceClient::connect(test_node.address.clone()).await.unwrap();
     first_guess(&mut client).await;
     let mut guesses = JoinSet::new();
     for number in 0..500 {
@@ -101,8 +100,8 @@ async fn concurrent_sign_ins_are_limited_per_address() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn rejects_endless_unauthenticated_stream() {
-    let test_node = TestNode::new();
-    let channel = Endpoint::from_shared(start(&test_node).await.0).unwrap().connect().await.unwrap();
+    let test_node = TestNode::start().await;
+    let channel = Endpoint::from_shared(test_node.address.clone()).unwrap().connect().await.unwrap();
     let message = SignInRequest { device_label: "x".repeat(1_000), ..SignInRequest::default() };
     let endless = tokio_stream::iter(std::iter::repeat(Bytes::from(message.encode_to_vec())));
     let mut grpc = Grpc::new(channel);
@@ -116,8 +115,8 @@ async fn rejects_endless_unauthenticated_stream() {
 /// Decoded, the request's empty entries would take many times more memory than the encoded request.
 #[tokio::test(flavor = "multi_thread")]
 async fn rejects_request_with_many_empty_entries() {
-    let test_node = TestNode::new();
-    let mut client = QuizServiceClient::connect(start(&test_node).await.0).await.unwrap();
+    let test_node = TestNode::start().await;
+    let mut client = QuizServiceClient::connect(test_node.address.clone()).await.unwrap();
     let items = vec![ItemContent::default(); 50_000];
     let refused = client.check_items(CheckItemsRequest { course: "cs101".into(), items }).await.unwrap_err();
     assert_eq!(refused.code(), Code::InvalidArgument, "{refused:?}");
@@ -126,11 +125,9 @@ async fn rejects_request_with_many_empty_entries() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn unread_responses_count_against_call_limit() {
-    let test_node = TestNode::new();
-    let options = ServeOptions { max_calls: 8, ..test_node.options() };
-    let address = start_with(&test_node, options).await.0;
+    let test_node = TestNode::start_with(|defaults| ServeOptions { max_calls: 8, ..defaults }).await;
     // With a window size of 0, the client receives the headers but never the response body.
-    let endpoint = Endpoint::from_shared(address.clone()).unwrap().initial_stream_window_size(0_u32);
+    let endpoint = Endpoint::from_shared(test_node.address.clone()).unwrap().initial_stream_window_size(0_u32);
     let client = ClusterServiceClient::new(endpoint.connect().await.unwrap());
     let mut calls = JoinSet::new();
     for _ in 0..5 {
@@ -142,7 +139,7 @@ async fn unread_responses_count_against_call_limit() {
     assert_eq!(refused.code(), Code::ResourceExhausted, "{refused:?}");
     assert!(refused.message().contains("4 calls from your address"), "{refused:?}");
     drop((calls, client));
-    let mut reading_client = ClusterServiceClient::connect(address).await.unwrap();
+    let mut reading_client = ClusterServiceClient::connect(test_node.address.clone()).await.unwrap();
     let deadline = Instant::now() + TIMEOUT;
     while let Err(refused) = reading_client.get_status(GetStatusRequest::default()).await {
         assert!(Instant::now() < deadline, "call slots were not released: {refused:?}");
@@ -153,11 +150,10 @@ async fn unread_responses_count_against_call_limit() {
 #[tokio::test(flavor = "multi_thread")]
 async fn invalid_token_adds_no_log_entries() {
     const CALLS: u64 = 100;
-    let test_node = TestNode::new();
-    let address = start(&test_node).await.0;
-    first_guess(&mut AuthServiceClient::connect(address.clone()).await.unwrap()).await;
-    let mut cluster = ClusterServiceClient::connect(address.clone()).await.unwrap();
-    let mut files = FileServiceClient::connect(address).await.unwrap();
+    let test_node = TestNode::start().await;
+    first_guess(&mut AuthServiceClient::connect(test_node.address.clone()).await.unwrap()).await;
+    let mut cluster = ClusterServiceClient::connect(test_node.address.clone()).await.unwrap();
+    let mut files = FileServiceClient::connect(test_node.address.clone()).await.unwrap();
     let mut last_log_index = async || {
         let status = cluster.get_status(GetStatusRequest::default()).await.unwrap().into_inner();
         status.self_.unwrap().last_index
@@ -190,10 +186,12 @@ async fn activate(client: &mut AuthServiceClient<tonic::transport::Channel>, cod
 
 #[tokio::test(flavor = "multi_thread")]
 async fn concurrent_large_writes_are_limited_per_user() {
-    let test_node = TestNode::new();
-    let (address, code) = start(&test_node).await;
-    let token = activate(&mut AuthServiceClient::connect(address.clone()).await.unwrap(), code).await.token;
-    let client = AnnouncementServiceClient::connect(address).await.unwrap();
+    let test_node = TestNode::start().await;
+    let token =
+        activate(&mut AuthServiceClient::connect(test_node.address.clone()).await.unwrap(), test_node.code.clone())
+            .await
+            .token;
+    let client = AnnouncementServiceClient::connect(test_node.address.clone()).await.unwrap();
     let mut changes = JoinSet::new();
     for number in 0..40 {
         let mut client = client.clone();
@@ -219,17 +217,17 @@ fn with_token<T>(message: T, token: &str) -> Request<T> {
 /// name must not use up the user's guesses.
 #[tokio::test(flavor = "multi_thread")]
 async fn crafted_username_cannot_block_course_join() {
-    let test_node = TestNode::new();
-    let (address, code) = start(&test_node).await;
+    let test_node = TestNode::start().await;
     let deadline = Instant::now() + TIMEOUT;
-    let mut client = AuthServiceClient::connect(address.clone()).await.unwrap();
-    let victim = activate(&mut client, code).await;
+    let mut client = AuthServiceClient::connect(test_node.address.clone()).await.unwrap();
+    let victim = activate(&mut client, test_node.code.clone()).await;
     let username = format!("join {}", victim.user.unwrap().user_id);
     let guess = SignInRequest { username, password: "whatever".into(), ..SignInRequest::default() };
     while client.sign_in(guess.clone()).await.unwrap_err().code() == Code::Unauthenticated {
         assert!(Instant::now() < deadline, "guesses are not slowed down");
     }
     let join = with_token(JoinCourseRequest { code: "2345-6789-ABCD".into() }, &victim.token);
-    let status = CourseServiceClient::connect(address).await.unwrap().join_course(join).await.unwrap_err();
+    let status =
+        CourseServiceClient::connect(test_node.address.clone()).await.unwrap().join_course(join).await.unwrap_err();
     assert!(status.message().contains("revoked or used up"), "{status:?}");
 }

@@ -8,7 +8,7 @@ use tokio::sync::RwLock;
 use tokio::task::JoinSet;
 
 use crate::TIMEOUT;
-use crate::single_node::{TestNode, start};
+use crate::single_node::TestNode;
 
 /// A node has at most this many threads for queries.
 const QUERY_THREADS: usize = 32;
@@ -19,18 +19,17 @@ async fn activate(client: &Client, username: &str, code: String) -> Client {
     client.on_behalf_of(Secret::new(client.call(request).await.unwrap().token))
 }
 
-/// Starts the node with the assignment `cs101/hw1`, and returns the clients of the administrator and a student.
+/// Creates the assignment `cs101/hw1`, and returns the clients of the administrator and a student.
 async fn class(test_node: &TestNode) -> (Client, Client) {
-    let (address, code) = start(test_node).await;
     while test_node.node().status().feature_level == 0 {
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
 
-    let mut options = ClientOptions::new([address.trim_start_matches("http://")]);
+    let mut options = ClientOptions::new([test_node.address.trim_start_matches("http://")]);
     options.attempt_timeout = TIMEOUT;
     options.call_deadline = TIMEOUT;
     options.first_contact_deadline = TIMEOUT;
-    let admin = activate(&Client::connect(options).unwrap(), "admin", code).await;
+    let admin = activate(&Client::connect(options).unwrap(), "admin", test_node.code.clone()).await;
 
     // The leader creates the key for receipts in the background.
     while admin.call(v1::ListReceiptKeysRequest::default()).await.unwrap().keys.is_empty() {
@@ -62,7 +61,7 @@ async fn class(test_node: &TestNode) -> (Client, Client) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn overloaded_node_takes_submissions_and_recovers() {
-    let test_node = TestNode::new();
+    let test_node = TestNode::start().await;
     let (_, student) = tokio::time::timeout(TIMEOUT, Box::pin(class(&test_node))).await.unwrap();
     let draft = v1::SaveDraftRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
     let saved = student.call(draft.clone()).await.unwrap();
@@ -106,7 +105,7 @@ async fn overloaded_node_takes_submissions_and_recovers() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn open_app_gets_the_status_and_posts_without_asking() {
-    let test_node = TestNode::new();
+    let test_node = TestNode::start().await;
     let (admin, student) = tokio::time::timeout(TIMEOUT, Box::pin(class(&test_node))).await.unwrap();
     let mut statuses = student.heartbeat_status();
     let mut events = student.watch_and_spread();
@@ -137,7 +136,7 @@ async fn open_app_gets_the_status_and_posts_without_asking() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn pledge_takes_effect_once_with_or_without_content() {
-    let test_node = TestNode::new();
+    let test_node = TestNode::start().await;
     let (_, student) = tokio::time::timeout(TIMEOUT, Box::pin(class(&test_node))).await.unwrap();
     let digest = blake3::hash(b"pass").as_bytes().to_vec();
     let files = vec![v1::FileDeclaration { name: "a.py".into(), size: 4, digest, executable: false }];

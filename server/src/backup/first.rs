@@ -92,12 +92,8 @@ mod tests {
         ensure_repository(&Folder::new(&root), &passphrase).unwrap();
 
         fs::remove_file(&passphrase).unwrap();
-        assert!(
-            ensure_repository(&Folder::new(&root), &passphrase)
-                .unwrap_err()
-                .to_string()
-                .contains("put their passphrase")
-        );
+        let problem = ensure_repository(&Folder::new(&root), &passphrase).unwrap_err().to_string();
+        assert!(problem.contains("put their passphrase"), "{problem}");
         assert!(!passphrase.exists());
     }
 }

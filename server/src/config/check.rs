@@ -322,12 +322,6 @@ mod tests {
     }
 
     #[test]
-    fn rejects_unknown_keys() {
-        assert!(config_with("clinet_listen = \"x\"").unwrap_err().contains("clinet_listen"));
-        assert!(config_with("[timing]\nticks = 3").unwrap_err().contains("ticks"));
-    }
-
-    #[test]
     fn requires_loopback_without_tls() {
         let open = MINIMAL_CONFIG.replace("127.0.0.1:7600", "0.0.0.0:7600");
         let problem = Config::parse(&open).unwrap().check().unwrap_err().to_string();
@@ -383,13 +377,6 @@ mod tests {
     }
 
     #[test]
-    fn rejects_invalid_election_timing() {
-        for timing in ["tick_ms = 0", "election_ticks_min = 4", "election_ticks_max = 10", "heartbeat_ticks = 0"] {
-            assert!(config_with(&format!("[timing]\n{timing}")).is_err(), "{timing}");
-        }
-    }
-
-    #[test]
     fn log_retention_cannot_exceed_the_cap() {
         assert!(config_with("[limits]\nlog_keep_mib = 100\nlog_cap_mib = 99").unwrap_err().contains("log_cap_mib"));
         let limits =
@@ -403,11 +390,8 @@ mod tests {
         let expected = Settings { target_voters: 3, replace_ms: 60_000, ..Settings::default() };
         assert_eq!(membership, expected);
         assert!(config_with("[membership]\ntarget_voters = 4").unwrap_err().contains("target_voters is 4"));
-        assert!(
-            config_with("[membership]\ndegraded_ms = 400000")
-                .unwrap_err()
-                .contains("longer than membership.replace_ms")
-        );
+        let problem = config_with("[membership]\ndegraded_ms = 400000").unwrap_err();
+        assert!(problem.contains("longer than membership.replace_ms"), "{problem}");
     }
 
     #[test]
@@ -419,13 +403,6 @@ mod tests {
             assert!(
                 config_with(&format!("metrics_listen = \"127.0.0.1:{port}\"")).unwrap_err().contains("metrics_listen")
             );
-        }
-    }
-
-    #[test]
-    fn rejects_zero_log_retention() {
-        for key in ["log_keep_seconds", "log_keep_mib", "log_keep_entries"] {
-            assert!(config_with(&format!("[limits]\n{key} = 0")).unwrap_err().contains(key), "{key}");
         }
     }
 
@@ -445,6 +422,12 @@ mod tests {
     #[test]
     fn rejects_invalid_values() {
         let table = [
+            ("clinet_listen = \"x\"", "clinet_listen"),
+            ("[timing]\nticks = 3", "ticks"),
+            ("[timing]\ntick_ms = 0", "tick_ms"),
+            ("[timing]\nheartbeat_ticks = 0", "heartbeat_ticks"),
+            ("[timing]\nelection_ticks_min = 4", "timing.election_ticks_min"),
+            ("[timing]\nelection_ticks_max = 10", "timing.election_ticks_max"),
             ("[timing]\ntick_ms = 1001", "timing.tick_ms"),
             ("[timing]\ntick_ms = 18446744073709551615", "tick_ms"),
             ("[timing]\nheartbeat_ticks = 4294967295", "timing.election_ticks_min"),
@@ -458,6 +441,9 @@ mod tests {
             ("[limits]\nevent_ring = 0", "limits.event_ring"),
             ("[limits]\nevent_ring = 1000001", "limits.event_ring"),
             ("[limits]\nlog_keep_seconds = 9000000000000000000", "limits.log_keep_seconds"),
+            ("[limits]\nlog_keep_seconds = 0", "limits.log_keep_seconds"),
+            ("[limits]\nlog_keep_mib = 0", "limits.log_keep_mib"),
+            ("[limits]\nlog_keep_entries = 0", "limits.log_keep_entries"),
             ("[limits]\nlog_cap_mib = 9000000000000000000", "limits.log_cap_mib"),
             ("[limits]\nsnapshot_mib_per_second = 1048577", "limits.snapshot_mib_per_second"),
             ("[limits]\nupload_mib_per_second = 0", "limits.upload_mib_per_second"),

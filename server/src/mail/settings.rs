@@ -124,19 +124,7 @@ pub(super) mod tests {
 
     /// Returns settings for a mail server on this machine.
     pub(in crate::mail) fn local() -> MailSettings {
-        MailSettings {
-            server: "127.0.0.1".into(),
-            port: None,
-            security: MailSecurity::None,
-            ca: None,
-            oauth: None,
-            unsubscribe: None,
-            user: None,
-            password_file: None,
-            sender: "Lectern <lectern@example.org>".into(),
-            signature: String::new(),
-            delay_seconds: 0,
-        }
+        toml::from_str("server = '127.0.0.1'\nsecurity = 'none'\nsender = 'Lectern <lectern@example.org>'").unwrap()
     }
 
     #[test]

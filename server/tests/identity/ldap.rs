@@ -4,6 +4,7 @@
 mod slapd;
 
 use std::fs;
+use std::path::Path;
 use std::time::{Duration, Instant};
 
 use lectern_server::identity::{Claims, Directory, LdapSettings, ProviderError};
@@ -16,10 +17,22 @@ fn directory(settings: &str) -> Directory {
     Directory::new(settings).expect("the certificate can be verified")
 }
 
+/// Returns a directory that binds with a template, and has the settings in `more`.
+fn directory_at(url: &str, more: &str) -> Directory {
+    directory(&format!("url = '{url}'\nbind_dn = 'uid={{username}},ou=people,{BASE}'\n{more}"))
+}
+
 fn directory_with_bind_template(url: &str) -> Directory {
-    directory(&format!(
-        "url = '{url}'\nbind_dn = 'uid={{username}},ou=people,{BASE}'\ncourse_creators = ['cn=staff,{BASE}']"
-    ))
+    directory_at(url, &format!("course_creators = ['cn=staff,{BASE}']"))
+}
+
+/// Checks that the server's certificate is accepted with the `ca.pem` in `own`, and not with the one in `other`.
+async fn assert_only_own_ca_is_trusted(url: &str, own: &Path, other: &Path) {
+    let trusting =
+        |folder: &Path| directory_at(url, &format!("start_tls = true\nca = '{}'", folder.join("ca.pem").display()));
+    assert_eq!(verify(&trusting(own), "zoe", "zoe's password").await.unwrap().username, "zoe");
+    let result = verify(&trusting(other), "zoe", "zoe's password").await;
+    assert!(matches!(result, Err(ProviderError::Unreachable { .. })), "{result:?}");
 }
 
 async fn verify(directory: &Directory, username: &str, password: &str) -> Result<Claims, ProviderError> {
@@ -37,11 +50,8 @@ async fn bind_requires_correct_password() {
     let directory = directory_with_bind_template(&slapd.url());
     let zoe = verify(&directory, "zoe", "zoe's password").await.unwrap();
     assert_eq!((&*zoe.username, &*zoe.sis_user_id, &*zoe.email), ("zoe", "", "zoe@uni.example"));
-    let with_ids = format!(
-        "url = '{}'\nbind_dn = 'uid={{username}},ou=people,{BASE}'\nattributes.sis_id = 'employeeNumber'",
-        slapd.url()
-    );
-    assert_eq!(verify(&self::directory(&with_ids), "zoe", "zoe's password").await.unwrap().sis_user_id, "4711");
+    let with_ids = directory_at(&slapd.url(), "attributes.sis_id = 'employeeNumber'");
+    assert_eq!(verify(&with_ids, "zoe", "zoe's password").await.unwrap().sis_user_id, "4711");
     assert_eq!((&*zoe.name, zoe.subject.len(), zoe.groups.len()), ("Zoe Zhang", 36, 0));
     assert_eq!(verify(&directory, "ines", "ines's password").await.unwrap().groups, [format!("cn=staff,{BASE}")]);
     for (username, password) in [
@@ -89,15 +99,13 @@ async fn service_account_finds_users() {
 #[ignore = "needs slapd"]
 async fn reports_misconfigured_search() {
     let slapd = Slapd::start(None);
-    let url = slapd.url();
-    let pattern = format!("url = '{url}'\nbind_dn = 'uid={{username}},ou=people,{BASE}'");
     for (more, expected) in [
         (format!("search_base = '{BASE}'\nfilter = '(|(uid={{username}})(uid=yan))'"), "more than one entry"),
         (format!("search_base = '{BASE}'\nfilter = '(uid={{username}}'"), "not a filter"),
         (format!("search_base = '{BASE}'\nfilter = '(&(uid={{username}})(ou=law))'"), "finds nobody"),
         ("attributes.subject = 'objectGUID'".into(), "says no objectGUID"),
     ] {
-        let problem = verify(&directory(&format!("{pattern}\n{more}")), "zoe", "zoe's password").await.unwrap_err();
+        let problem = verify(&directory_at(&slapd.url(), &more), "zoe", "zoe's password").await.unwrap_err();
         assert!(problem.to_string().contains(expected), "{more}: {problem}");
     }
 }
@@ -135,16 +143,7 @@ async fn certificate_must_come_from_configured_ca() {
     }
     let files = (folders[0].join("node-1.pem"), folders[0].join("node-1.key"));
     let slapd = Slapd::start(Some((&files.0, &files.1)));
-    let settings = |ca: &std::path::Path| {
-        format!(
-            "url = 'ldap://localhost:{}'\nstart_tls = true\nca = '{}'\nbind_dn = 'uid={{username}},ou=people,{BASE}'",
-            slapd.port(),
-            ca.join("ca.pem").display()
-        )
-    };
-    assert_eq!(verify(&directory(&settings(&folders[0])), "zoe", "zoe's password").await.unwrap().username, "zoe");
-    let result = verify(&directory(&settings(&folders[1])), "zoe", "zoe's password").await;
-    assert!(matches!(result, Err(ProviderError::Unreachable { .. })), "{result:?}");
+    assert_only_own_ca_is_trusted(&format!("ldap://localhost:{}", slapd.port()), &folders[0], &folders[1]).await;
 }
 
 #[tokio::test]
@@ -162,14 +161,7 @@ async fn self_signed_certificate_can_be_configured() {
         fs::write(folder.join("ca.key"), key.serialize_pem()).unwrap();
     }
     let slapd = Slapd::start(Some((&own.join("ca.pem"), &own.join("ca.key"))));
-    let trusting = |folder: &std::path::Path| {
-        let (url, ca) = (slapd.url(), folder.join("ca.pem"));
-        let bind_dn = format!("uid={{username}},ou=people,{BASE}");
-        directory(&format!("url = '{url}'\nstart_tls = true\nca = '{}'\nbind_dn = '{bind_dn}'", ca.display()))
-    };
-    assert_eq!(verify(&trusting(&own), "zoe", "zoe's password").await.unwrap().username, "zoe");
-    let result = verify(&trusting(&other), "zoe", "zoe's password").await;
-    assert!(matches!(result, Err(ProviderError::Unreachable { .. })), "{result:?}");
+    assert_only_own_ca_is_trusted(&slapd.url(), &own, &other).await;
 }
 
 #[tokio::test]
@@ -186,11 +178,8 @@ async fn falls_back_to_second_server() {
 #[ignore = "needs slapd"]
 async fn group_on_other_server_does_not_block_sign_in() {
     let slapd = Slapd::start(None);
-    let directory = directory(&format!(
-        "url = '{}'\nbind_dn = 'uid={{username}},ou=people,{BASE}'\n\
-         course_creators = ['cn=guests,ou=abroad,{BASE}', 'cn=staff,{BASE}']",
-        slapd.url()
-    ));
+    let groups = format!("course_creators = ['cn=guests,ou=abroad,{BASE}', 'cn=staff,{BASE}']");
+    let directory = directory_at(&slapd.url(), &groups);
     assert_eq!(verify(&directory, "zoe", "zoe's password").await.unwrap().groups.len(), 0);
     assert_eq!(verify(&directory, "ines", "ines's password").await.unwrap().groups.len(), 1);
 }

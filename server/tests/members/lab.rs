@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use lectern_proto::v1::{CreateJoinTokenRequest, MemberStanding, Membership};
+use lectern_proto::v1::{CreateJoinTokenRequest, MemberStanding, Membership, TransferLeaderRequest};
 use lectern_raft::Identity;
 use lectern_rpc::Call;
 use lectern_rpc::proof::{self, Prover};
@@ -65,14 +65,14 @@ impl Drop for Lab {
 }
 
 impl Lab {
-    /// Creates the machines and initialises a cluster on the first `founders` of them. Starts no nodes.
+    /// Creates the machines and starts a cluster on the first `founders` of them.
     pub fn new(machines: usize, founders: usize) -> Self {
         let net = Net::next();
         let machine =
             |machine| Machine { client: net.address(machine, 7600), peer: net.address(machine, 7601), node: None };
         let machines = (1..=machines).map(machine).collect();
         let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build().unwrap();
-        let lab = Self { dir: tempfile::tempdir().unwrap(), machines, runtime };
+        let mut lab = Self { dir: tempfile::tempdir().unwrap(), machines, runtime };
         let members = lab.machines[..founders].iter().zip(1..).map(|(machine, node)| GenesisMember {
             node,
             peer_address: machine.peer.to_string(),
@@ -82,6 +82,7 @@ impl Lab {
         for machine in 1..=founders {
             init::bootstrap_node(&genesis, machine as u64, &lab.data_dir(machine)).unwrap();
         }
+        (1..=founders).for_each(|machine| lab.start(machine));
         lab
     }
 
@@ -141,6 +142,15 @@ impl Lab {
             let leader = self.running().into_iter().find(leads)?;
             self.operator_call(leader, lectern_proto::v1::ListJoinTokensRequest {}).is_ok().then_some(leader)
         })
+    }
+
+    /// Asks for a transfer of leadership until `machine` leads. Its node must have the machine's number.
+    pub fn make_leader(&self, machine: usize) {
+        eventually(&format!("node {machine} to lead"), || {
+            let _leads_already =
+                self.operator_call(1, TransferLeaderRequest { node_id: machine as u64, only_ask: false });
+            (self.leader() == machine).then_some(())
+        });
     }
 
     /// Returns the members as the leader sees them.

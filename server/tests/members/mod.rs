@@ -35,7 +35,6 @@ fn join_request(token: &str, incarnation: &str) -> JoinRequest {
 #[ignore = "slow"]
 fn added_members_are_kept_after_restart() {
     let mut lab = Lab::new(3, 1);
-    lab.start(1);
     let token = lab.token(2);
     for machine in [2, 3] {
         assert_eq!(lab.join(machine, &token).unwrap().node, machine as u64);
@@ -56,11 +55,7 @@ fn added_members_are_kept_after_restart() {
     lab.await_members(&[1, 2, 3], &[]);
     // Node 2 received the earlier history only through a snapshot. As leader, it must still be able to serve that
     // history.
-    let transfer = TransferLeaderRequest { node_id: 2, only_ask: false };
-    eventually("node 2 to lead", || {
-        let _leads_already = lab.operator_call(1, transfer);
-        (lab.leader() == 2).then_some(())
-    });
+    lab.make_leader(2);
     let tokens = lab.operator_call_with_retry(2, &ListJoinTokensRequest {}).unwrap().tokens;
     assert_eq!((tokens.len(), tokens[0].uses, tokens[0].uses_left, &tokens[0].created_by[..]), (1, 2, 0, "ada"));
     let events = lab.operator_call_with_retry(2, &ListMembershipEventsRequest {}).unwrap().events;
@@ -70,8 +65,7 @@ fn added_members_are_kept_after_restart() {
 
 #[test]
 fn rejects_invalid_join_tokens() {
-    let mut lab = Lab::new(1, 1);
-    lab.start(1);
+    let lab = Lab::new(1, 1);
     let assert_refused = |token: &str, text: &str| {
         let status = lab.call(1, None, join_request(token, INCARNATION)).unwrap_err();
         assert!(status.message().contains(text), "{status:?}");
@@ -108,34 +102,27 @@ fn rejects_invalid_join_tokens() {
 
 #[test]
 fn rejects_outdated_or_misconfigured_joiner() {
-    let mut lab = Lab::new(1, 1);
-    lab.start(1);
+    let lab = Lab::new(1, 1);
     let token = lab.token(1);
-    let old = JoinRequest { max_feature_level: 1, ..join_request(&token, INCARNATION) };
-    assert!(lab.call(1, None, old).unwrap_err().message().contains("install the same release"));
-    let bad_address = JoinRequest { peer_address: "n4".into(), ..join_request(&token, INCARNATION) };
-    assert!(lab.call(1, None, bad_address).unwrap_err().message().contains("not HOST:PORT"));
-    let duplicate_address = JoinRequest { client_address: lab.client_address(1), ..join_request(&token, INCARNATION) };
-    assert!(
-        lab.call(1, None, duplicate_address).unwrap_err().message().contains("node 1 uses"),
-        "a duplicate address is rejected"
-    );
+    let valid = || join_request(&token, INCARNATION);
+    let assert_refused = |request: JoinRequest, text: &str| {
+        let status = lab.call(1, None, request).unwrap_err();
+        assert!(status.message().contains(text), "{status:?}");
+    };
+    assert_refused(JoinRequest { max_feature_level: 1, ..valid() }, "install the same release");
+    assert_refused(JoinRequest { peer_address: "n4".into(), ..valid() }, "not HOST:PORT");
+    assert_refused(JoinRequest { client_address: lab.client_address(1), ..valid() }, "node 1 uses");
     for incarnation in ["", "disk 4", &"x".repeat(10_000), "01K4ZZZZZZZZZZZZZZZZZZZZ\n1"] {
-        let status = lab.call(1, None, join_request(&token, incarnation)).unwrap_err();
-        assert!(status.message().contains("identify its disk"), "{status:?}");
+        assert_refused(join_request(&token, incarnation), "identify its disk");
     }
     for version in ["1\u{1b}[2J", &"9".repeat(100)] {
-        let bad_version = JoinRequest { version: version.into(), ..join_request(&token, INCARNATION) };
-        assert!(lab.call(1, None, bad_version).unwrap_err().message().contains("release"));
+        assert_refused(JoinRequest { version: version.into(), ..valid() }, "release");
     }
+
+    // An unknown token is rejected first.
     let cluster = token.rsplit_once('.').unwrap().1;
     let forged = format!("lcj_{}.{cluster}", "ab".repeat(32));
-    let old = JoinRequest { max_feature_level: 0, ..join_request(&forged, INCARNATION) };
-    let status = lab.call(1, None, old).unwrap_err();
-    assert!(
-        status.message().contains("does not know the join token"),
-        "an unknown token is rejected first: {status:?}"
-    );
+    assert_refused(JoinRequest { max_feature_level: 0, token: forged, ..valid() }, "does not know the join token");
     let tokens = lab.operator_call(1, ListJoinTokensRequest {}).unwrap().tokens;
     assert_eq!(tokens[0].uses_left, 1, "rejected joins don't consume the token");
 }
@@ -143,7 +130,6 @@ fn rejects_outdated_or_misconfigured_joiner() {
 #[test]
 fn retried_join_returns_same_node_id() {
     let mut lab = Lab::new(2, 1);
-    lab.start(1);
     let token = lab.token(1);
     // Simulate a node that saved its incarnation and sent a join request, but crashed before the response arrived.
     let incarnation = ulid::Ulid::generate().to_string();
@@ -162,7 +148,6 @@ fn retried_join_returns_same_node_id() {
 #[test]
 fn rejects_member_with_wiped_disk() {
     let mut lab = Lab::new(3, 1);
-    lab.start(1);
     let token = lab.token(2);
     for machine in [2, 3] {
         lab.join(machine, &token).unwrap();
@@ -191,7 +176,6 @@ fn rejects_member_with_wiped_disk() {
 #[ignore = "slow"]
 fn node_catches_up_from_unknown_leader() {
     let mut lab = Lab::new(5, 3);
-    (1..=3).for_each(|machine| lab.start(machine));
     lab.await_members(&[1, 2, 3], &[]);
     lab.stop(3);
     let token = lab.token(2);
@@ -200,11 +184,7 @@ fn node_catches_up_from_unknown_leader() {
         lab.start(machine);
     }
     lab.await_members(&[1, 2, 3, 4, 5], &[]);
-    let transfer = TransferLeaderRequest { node_id: 4, only_ask: false };
-    eventually("node 4 to lead", || {
-        let _leads_already = lab.operator_call(1, transfer);
-        (lab.leader() == 4).then_some(())
-    });
+    lab.make_leader(4);
     let applied = |lab: &Lab, machine| lab.node(machine).status().self_.unwrap().applied_index;
     let leader_applied = applied(&lab, 4);
     lab.start(3);
@@ -213,8 +193,7 @@ fn node_catches_up_from_unknown_leader() {
 
 #[test]
 fn admin_calls_require_operator_key() {
-    let mut lab = Lab::new(1, 1);
-    lab.start(1);
+    let lab = Lab::new(1, 1);
     lab.leader();
     let assert_refused = |status: Status| {
         assert_eq!(status.code(), Code::PermissionDenied);
@@ -240,7 +219,6 @@ fn admin_calls_require_operator_key() {
 #[test]
 fn operator_can_transfer_drain_restore_and_remove() {
     let mut lab = Lab::new(4, 3);
-    (1..=3).for_each(|machine| lab.start(machine));
     lab.await_members(&[1, 2, 3], &[]);
     let leader = lab.leader();
     let other = if leader == 1 { 2 } else { 1 };
@@ -298,7 +276,6 @@ fn operator_can_transfer_drain_restore_and_remove() {
 #[test]
 fn recovers_cluster_from_single_survivor() {
     let mut lab = Lab::new(4, 3);
-    (1..=3).for_each(|machine| lab.start(machine));
     lab.await_members(&[1, 2, 3], &[]);
     (1..=3).for_each(|machine| lab.stop(machine));
     let identity = Survivor::open(&lab.data_dir(2)).unwrap().recover().unwrap();
