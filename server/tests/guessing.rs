@@ -171,7 +171,9 @@ async fn invalid_token_adds_no_log_entries() {
 }
 
 /// Activates the `admin` account and signs in. Retries until the node has become leader.
-async fn activate(client: &mut AuthServiceClient<tonic::transport::Channel>, code: String) -> SignInResponse {
+async fn activate(test_node: &TestNode) -> SignInResponse {
+    let mut client = AuthServiceClient::connect(test_node.address.clone()).await.unwrap();
+    let code = test_node.code.clone();
     let deadline = Instant::now() + TIMEOUT;
     let new_password = "lovelace writes notes".into();
     let activate = ActivateRequest { username: "admin".into(), code, new_password, ..ActivateRequest::default() };
@@ -187,10 +189,7 @@ async fn activate(client: &mut AuthServiceClient<tonic::transport::Channel>, cod
 #[tokio::test(flavor = "multi_thread")]
 async fn concurrent_large_writes_are_limited_per_user() {
     let test_node = TestNode::start().await;
-    let token =
-        activate(&mut AuthServiceClient::connect(test_node.address.clone()).await.unwrap(), test_node.code.clone())
-            .await
-            .token;
+    let token = activate(&test_node).await.token;
     let client = AnnouncementServiceClient::connect(test_node.address.clone()).await.unwrap();
     let mut changes = JoinSet::new();
     for number in 0..40 {
@@ -220,7 +219,7 @@ async fn crafted_username_cannot_block_course_join() {
     let test_node = TestNode::start().await;
     let deadline = Instant::now() + TIMEOUT;
     let mut client = AuthServiceClient::connect(test_node.address.clone()).await.unwrap();
-    let victim = activate(&mut client, test_node.code.clone()).await;
+    let victim = activate(&test_node).await;
     let username = format!("join {}", victim.user.unwrap().user_id);
     let guess = SignInRequest { username, password: "whatever".into(), ..SignInRequest::default() };
     while client.sign_in(guess.clone()).await.unwrap_err().code() == Code::Unauthenticated {
