@@ -91,10 +91,6 @@ pub trait Listing<P: SharedScreens>: Sized + 'static {
     /// Handles a message from an effect that the listing requested.
     fn received(&mut self, _request: RequestId, _message: P::Message, _rows: &mut Rows<P, Self>, _cx: &mut Cx<'_, P>) {}
 
-    /// Called when the screen above this one closes. Use this to pick up any result that the closed screen left in the
-    /// model.
-    fn resumed(&mut self, _model: &mut P::Model) {}
-
     /// Returns any unsaved text that would be lost if the screen were closed now.
     fn unsaved(&self) -> Option<Unsaved> {
         None
@@ -176,7 +172,6 @@ impl<P: SharedScreens, L: Listing<P>> Screen<P> for ListScreen<P, L> {
                 if self.listing.should_close(cx.model) {
                     return cx.pop();
                 }
-                self.listing.resumed(cx.model);
                 self.previews.reload();
                 self.rows.live().reload();
             }

@@ -56,7 +56,6 @@ impl<P: Program> App<P> {
             }
             (Navigation::FocusDock, _) => self.focus_dock(),
             (Navigation::LeaveDock, _) => self.leave_dock(),
-            (Navigation::Quit, _) => self.begin_quit(false),
         }
     }
 

@@ -140,7 +140,6 @@ pub(crate) enum Navigation<P: Program> {
     Reset(Box<dyn Screen<P>>),
     FocusDock,
     LeaveDock,
-    Quit,
 }
 
 /// Collects everything that handlers request through `Cx` during an update.
@@ -246,11 +245,6 @@ impl<P: Program> Cx<'_, P> {
     /// Moves the keyboard from the docked screen to the top screen.
     pub fn leave_dock(&mut self) {
         self.navigate(Navigation::LeaveDock);
-    }
-
-    /// Quits the program once pending saves have finished.
-    pub fn quit(&mut self) {
-        self.navigate(Navigation::Quit);
     }
 
     /// Shows a message at the bottom of the screen for a few seconds. An error from a background task stays visible

@@ -1,4 +1,4 @@
-//! Charts: sparklines, histograms and lag bars. In plain mode, for screen readers, each chart is shown as text instead.
+//! Charts: sparklines and histograms. In plain mode, for screen readers, each chart is shown as text instead.
 
 use std::collections::VecDeque;
 
@@ -173,34 +173,6 @@ pub struct Bucket {
     pub count: u64,
 }
 
-/// Sorts values into buckets of equal width, from 0 to `highest`. The last bucket also counts values at or above
-/// `highest`.
-///
-/// ```
-/// use lectern_tui_kit::widgets::chart::buckets;
-///
-/// let buckets = buckets([0, 24, 25, 100], 100, 4, u64::to_string);
-/// let words: Vec<String> = buckets.iter().map(|bucket| format!("{}: {}", bucket.label, bucket.count)).collect();
-/// assert_eq!(words, ["0 to 25: 2", "25 to 50: 1", "50 to 75: 0", "75 to 100: 1"]);
-/// ```
-pub fn buckets(
-    values: impl IntoIterator<Item = u64>,
-    highest: u64,
-    count: usize,
-    format_value: impl Fn(&u64) -> String,
-) -> Vec<Bucket> {
-    let count = u64::try_from(count.max(1)).unwrap_or(1).min(highest.max(1));
-    let edge = |at: u64| u64::try_from(u128::from(highest) * u128::from(at) / u128::from(count)).unwrap_or(highest);
-    let mut buckets: Vec<Bucket> = (0..count)
-        .map(|at| Bucket { label: format!("{} to {}", format_value(&edge(at)), format_value(&edge(at + 1))), count: 0 })
-        .collect();
-    let edges: Vec<u64> = (1..count).map(edge).collect();
-    for value in values {
-        buckets[edges.partition_point(|edge| *edge <= value)].count += 1;
-    }
-    buckets
-}
-
 /// Draws one row per bucket, with its label, count and bar. If the buckets don't all fit, the last row says how many
 /// are left out.
 pub fn histogram(buckets: &[Bucket], area: Rect, canvas: &mut Canvas<'_>) {
@@ -233,61 +205,6 @@ pub fn histogram(buckets: &[Bucket], area: Rect, canvas: &mut Canvas<'_>) {
     canvas.lines(area, buckets[..shown].iter().map(row).chain(more));
 }
 
-/// A bar that shows how far a follower is behind.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Lag {
-    /// The follower's name.
-    pub label: String,
-    /// How far the follower is behind, or `None` if unknown.
-    pub behind: Option<u64>,
-    /// The lag at which the bar is full and is drawn in the error style.
-    pub limit: u64,
-}
-
-impl Lag {
-    /// Describes the lag, such as `in step` or `12 entries behind`.
-    pub fn describe(&self, format_value: impl Fn(u64) -> String) -> String {
-        match self.behind {
-            None => "unknown".into(),
-            Some(0) => "in step".into(),
-            Some(behind) => format!("{} behind", format_value(behind)),
-        }
-    }
-
-    /// Draws the label, bar and description in one row. Pads the label to `label_width`, so that stacked bars line up.
-    pub fn view(&self, label_width: usize, format_value: impl Fn(u64) -> String, area: Rect, canvas: &mut Canvas<'_>) {
-        let area = area.intersection(canvas.buf.area);
-        let (ctx, label, description) = (canvas.ctx, text::clean(&self.label), self.describe(format_value));
-        if ctx.plain {
-            return canvas.line(area, Line::raw(format!("{label}: {description}")));
-        }
-        let label = text::pad(&label, label_width.min(usize::from(area.width) / 2), ctx.glyphs.ellipsis);
-        // The bar's width doesn't depend on the description, so that stacked bars can be compared.
-        let bar_width = usize::from(area.width).saturating_sub(text::width(&label) + 1) / 3;
-        let bar_width = if bar_width < MIN_GRAPH_WIDTH { 0 } else { bar_width.min(MAX_LAG_BAR_WIDTH) };
-        let behind = self.behind.unwrap_or(0);
-        let full = share(behind, self.limit, bar_width);
-        let style = match self.behind {
-            None => ctx.theme.dim,
-            Some(behind) if behind >= self.limit.max(1) => ctx.theme.bad,
-            Some(behind) if behind > self.limit / 2 => ctx.theme.warn,
-            Some(_) => ctx.theme.good,
-        };
-        canvas.line(
-            area,
-            Line::from(vec![
-                Span::raw(format!("{label} ")),
-                Span::styled(ctx.glyphs.full.repeat(full), style),
-                Span::styled(ctx.glyphs.empty.repeat(bar_width - full), ctx.theme.dim),
-                Span::styled(format!("{}{description}", if bar_width > 0 { " " } else { "" }), style),
-            ]),
-        );
-    }
-}
-
-/// The maximum width of a lag bar, in columns.
-const MAX_LAG_BAR_WIDTH: usize = 40;
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -312,7 +229,8 @@ mod tests {
     }
 
     fn grades() -> Vec<Bucket> {
-        buckets((0..200_u64).map(|value| value * value % 101), 100, 10, u64::to_string)
+        let bucket = |(from, count): (u64, u64)| Bucket { label: format!("{from} to {}", from + 10), count };
+        (0..100).step_by(10).zip([20, 20, 24, 20, 16, 16, 12, 24, 28, 20]).map(bucket).collect()
     }
 
     #[test]
@@ -346,26 +264,9 @@ mod tests {
     }
 
     #[test]
-    fn every_value_is_in_one_bucket() {
-        let buckets = grades();
-        assert_eq!(buckets.iter().map(|bucket| bucket.count).sum::<u64>(), 200);
-        assert_eq!(buckets.len(), 10);
-        let above = super::buckets([7, 1_000], 4, 8, u64::to_string);
-        assert_eq!((above.len(), above[3].count), (4, 2), "no bucket is narrower than one");
-        assert_eq!(super::buckets([0, 0], 0, 3, u64::to_string)[0].count, 2);
-    }
-
-    #[test]
     fn histogram_says_how_many_buckets_are_omitted() {
         let picture = render(40, 4, &dark(), |area, canvas| histogram(&grades(), area, canvas));
         assert!(picture.contains("and 7 more"), "{picture}");
-    }
-
-    #[test]
-    fn describes_lag_as_text() {
-        let lag =
-            |behind| Lag { label: "n1".into(), behind, limit: 100 }.describe(|entries| text::count(entries, "entry"));
-        assert_eq!([lag(None), lag(Some(0)), lag(Some(1))], ["unknown", "in step", "1 entry behind"]);
     }
 
     #[test]
@@ -374,10 +275,6 @@ mod tests {
             let row = |y: u16, height: u16| Rect { y: area.y + y, height, ..area };
             writes((0..40).map(|at| (at % 9 != 5).then_some(at * 37 % 23))).view("writes", row(0, 1), canvas);
             writes((0..40).map(|at| Some(at * at % 31))).view("reads", row(2, 3), canvas);
-            for (at, behind) in [Some(0), Some(12), Some(70), Some(400), None].into_iter().enumerate() {
-                let lag = Lag { label: format!("node {at}"), behind, limit: 100 };
-                lag.view(8, |entries| format!("{entries} entries"), row(6 + cells(at), 1), canvas);
-            }
             histogram(&grades(), Rect { y: area.y + 12, height: area.height - 12, ..area }, canvas);
         };
         insta::assert_snapshot!("charts_80x24", render(80, 24, &dark(), view));
@@ -389,8 +286,6 @@ mod tests {
         #[test]
         fn random_values_and_sizes_never_panic(
             values in proptest::collection::vec(proptest::option::of(0_u64..=u64::MAX), 0..60),
-            limit: u64,
-            count in 0_usize..20,
             width in 0_u16..120,
             height in 0_u16..12,
             is_plain: bool,
@@ -398,12 +293,9 @@ mod tests {
             let ctx = RenderContext::new(ThemeName::Dark, is_plain);
             let line = writes(values.clone());
             draw(width, height, &ctx, |area, canvas| line.view("writes", area, canvas));
-            let buckets = buckets(values.iter().copied().flatten(), limit, count, u64::to_string);
+            let bucket = |count: u64| Bucket { label: count.to_string(), count };
+            let buckets: Vec<Bucket> = values.into_iter().flatten().map(bucket).collect();
             draw(width, height, &ctx, |area, canvas| histogram(&buckets, area, canvas));
-            for behind in values {
-                let lag = Lag { label: "node".into(), behind, limit };
-                draw(width, height, &ctx, |area, canvas| lag.view(6, |lag| lag.to_string(), area, canvas));
-            }
         }
     }
 }

@@ -63,11 +63,6 @@ impl Progress {
         }
     }
 
-    /// Returns the number of bytes transferred.
-    pub fn done(&self) -> u64 {
-        self.done
-    }
-
     /// Returns true if all bytes have been transferred.
     pub fn is_done(&self) -> bool {
         self.done >= self.total
