@@ -5,13 +5,12 @@ use lectern_frontend::session::{Result, Session};
 use lectern_frontend::text;
 use lectern_proto::v1;
 
-use crate::orders::explain_no_leader;
+use crate::orders::call_leader;
 
 /// Asks the cluster for an administrator's one-time code, and prints the code. If the account doesn't exist and
 /// `create` is set, the account is created.
 pub async fn issue(username: String, create: bool, session: &Session) -> Result<()> {
-    let result = session.client().call(v1::IssueAdminCodeRequest { username, create }).await;
-    let issued = explain_no_leader(result, session).await?.code.unwrap_or_default();
+    let issued = call_leader(v1::IssueAdminCodeRequest { username, create }, session).await?.code.unwrap_or_default();
     session.show(json::code(&issued), || {
         let username = issued.person.clone().unwrap_or_default().username;
         format!(

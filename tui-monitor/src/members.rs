@@ -11,7 +11,7 @@ use lectern_proto::v1::{self, Membership};
 use serde_json::{Value, json};
 
 use crate::model::role_label;
-use crate::orders::{explain_no_leader, sentence};
+use crate::orders::{call_leader, sentence};
 
 /// Prints the members.
 pub async fn list(session: &Session) -> Result<()> {
@@ -123,8 +123,7 @@ fn describe(cluster: &Cluster, membership: &Membership) -> String {
 
 /// Prints the history of membership changes, with the operator who requested each one.
 pub async fn history(session: &Session) -> Result<()> {
-    let events =
-        explain_no_leader(session.client().call(v1::ListMembershipEventsRequest {}).await, session).await?.events;
+    let events = call_leader(v1::ListMembershipEventsRequest {}, session).await?.events;
     let value = events.iter().map(|event| {
         let (at, operator) = (rfc3339(event.at_ms), non_empty(&event.operator));
         json!({"at": at, "index": event.index, "operator": operator, "text": event.text})

@@ -4,7 +4,7 @@
 use std::time::{Duration, Instant};
 
 use lectern_client::cluster::Condition;
-use lectern_client::{Code, Reason};
+use lectern_client::{Call, Code, Reason};
 use lectern_frontend::features::cluster::Cluster;
 use lectern_frontend::session::{Error, Result, Session, input, output};
 use lectern_frontend::text;
@@ -25,13 +25,10 @@ pub async fn run(command: NodeCommand, order: &NodeCommandArgs, wait: &WaitArg, 
         confirm(&format!("{question}\n{}", sentence(&text::clean(&consequence))))?;
     }
     let message = explain_no_leader(command.execute(session.client(), node).await, session).await?;
-    let waited = match wait.wait {
-        Some(timeout) => {
-            wait_until(node, timeout, session, |cluster| command.is_done(node, cluster)).await?;
-            true
-        }
-        None => false,
-    };
+    let waited = wait.wait.is_some();
+    if let Some(timeout) = wait.wait {
+        wait_until(node, timeout, session, |cluster| command.is_done(node, cluster)).await?;
+    }
     // The drain has succeeded, even if the status can't be read now.
     if command == NodeCommand::Drain
         && let Ok(cluster) = Cluster::fetch(session.client()).await
@@ -77,6 +74,11 @@ fn successor(cluster: &Cluster) -> Result<u64> {
         let message = "no other voter can take over: none answers, or they are drained";
         Error::refused(Code::FailedPrecondition, Reason::NoSuccessor, message)
     })
+}
+
+/// Sends a request that needs a leader. If there is none, the error says why.
+pub async fn call_leader<Q: Call>(request: Q, session: &Session) -> Result<Q::Response> {
+    explain_no_leader(session.client().call(request).await, session).await
 }
 
 /// Replaces a "no leader" or "no quorum" error with one that names the unreachable voters. Other results are returned

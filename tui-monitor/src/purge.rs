@@ -10,7 +10,7 @@ use lectern_frontend::text;
 use lectern_proto::v1::PurgeDisksRequest;
 use serde_json::json;
 
-use crate::orders::explain_no_leader;
+use crate::orders::call_leader;
 
 /// The time between two checks of the progress.
 const POLL: Duration = Duration::from_millis(200);
@@ -21,7 +21,7 @@ const SILENT: &str = "does not answer";
 
 /// Starts a purge, and waits until every node has finished it.
 pub async fn run(within: Duration, session: &Session) -> Result<()> {
-    let index = explain_no_leader(session.client().call(PurgeDisksRequest {}).await, session).await?.index;
+    let index = call_leader(PurgeDisksRequest {}, session).await?.index;
     let (started, mut last_busy) = (Instant::now(), Instant::now());
     // Each node's current purge step, or `None` once the node is done.
     let mut steps: BTreeMap<u64, Option<String>> = BTreeMap::new();

@@ -5,7 +5,7 @@ use lectern_frontend::text;
 use lectern_proto::v1::{ClusterTime, CorrectTimeRequest};
 use serde_json::json;
 
-use crate::orders::{confirm, explain_no_leader, sentence};
+use crate::orders::{call_leader, confirm, sentence};
 
 /// The smallest difference between cluster time and the leader's clock that `status` reports.
 const MIN_REPORTED_DRIFT_MS: u64 = 1_000;
@@ -14,10 +14,10 @@ const MIN_REPORTED_DRIFT_MS: u64 = 1_000;
 pub async fn correct(false_since_ms: Option<i64>, yes: bool, session: &Session) -> Result<()> {
     let request = |only_ask| CorrectTimeRequest { only_ask, false_since_ms };
     if !yes {
-        let consequence = explain_no_leader(session.client().call(request(true)).await, session).await?.text;
+        let consequence = call_leader(request(true), session).await?.text;
         confirm(&format!("Correct the cluster's time?\n{}", sentence(&text::clean(&consequence))))?;
     }
-    let corrected = explain_no_leader(session.client().call(request(false)).await, session).await?;
+    let corrected = call_leader(request(false), session).await?;
     let value = json!({"text": corrected.text, "ahead_ms": corrected.ahead_ms, "done": true});
     session.show(value, || sentence(&text::clean(&corrected.text)))
 }

@@ -13,7 +13,7 @@ use lectern_proto::v1;
 use serde_json::{Value, json};
 
 use crate::cli::TokenCommand;
-use crate::orders::explain_no_leader;
+use crate::orders::{call_leader, explain_no_leader};
 
 /// Runs a `members token` subcommand.
 pub async fn run(command: TokenCommand, session: &Session) -> Result<()> {
@@ -23,14 +23,9 @@ pub async fn run(command: TokenCommand, session: &Session) -> Result<()> {
         }
         TokenCommand::List => list(session).await,
         TokenCommand::Revoke { token } => {
-            let tokens =
-                explain_no_leader(session.client().call(v1::ListJoinTokensRequest {}).await, session).await?.tokens;
+            let tokens = call_leader(v1::ListJoinTokensRequest {}, session).await?.tokens;
             let token = resolve_id(&tokens, &token)?;
-            explain_no_leader(
-                session.client().call(v1::RevokeJoinTokenRequest { token_id: token.clone() }).await,
-                session,
-            )
-            .await?;
+            call_leader(v1::RevokeJoinTokenRequest { token_id: token.clone() }, session).await?;
             session.show(json!({"token_id": token, "revoked": true}), || {
                 format!("Token {token} revoked. Machines that joined with it stay.")
             })
@@ -84,7 +79,7 @@ async fn create(label: String, uses: u32, expires: Duration, only_token: bool, s
 }
 
 async fn list(session: &Session) -> Result<()> {
-    let tokens = explain_no_leader(session.client().call(v1::ListJoinTokensRequest {}).await, session).await?.tokens;
+    let tokens = call_leader(v1::ListJoinTokensRequest {}, session).await?.tokens;
     let value = shared::list("tokens", tokens.iter().map(describe).collect());
     session.show(value, || format_tokens(&tokens, text::now_ms()))
 }

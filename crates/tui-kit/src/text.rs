@@ -224,7 +224,7 @@ pub fn relative_time_changes_at(ms: i64, now_ms: i64) -> i64 {
 
 /// Replaces typographic symbols with ASCII, since screen readers read such symbols as noise and plain terminals may be
 /// unable to show them. Letters are unchanged.
-pub fn with_ascii_symbols(line: Line<'_>) -> Line<'_> {
+pub fn with_ascii_symbols(mut line: Line<'_>) -> Line<'_> {
     const REPLACEMENTS: [(char, &str); 14] = [
         ('⟦', "["),
         ('⟧', "]"),
@@ -241,15 +241,11 @@ pub fn with_ascii_symbols(line: Line<'_>) -> Line<'_> {
         ('×', "x"),
         ('•', "-"),
     ];
-    let is_sign = |letter: char| REPLACEMENTS.iter().any(|(sign, _)| *sign == letter);
-    let mut line = line;
     for span in &mut line.spans {
-        if span.content.contains(is_sign) {
-            let letters = span.content.chars().map(|letter| {
-                let sign = REPLACEMENTS.iter().find(|(sign, _)| *sign == letter);
-                sign.map_or_else(|| letter.to_string(), |(_, ascii)| (*ascii).to_owned())
-            });
-            span.content = letters.collect::<String>().into();
+        for (sign, ascii) in REPLACEMENTS {
+            if span.content.contains(sign) {
+                span.content = span.content.replace(sign, ascii).into();
+            }
         }
     }
     line

@@ -8,6 +8,7 @@ use ratatui::style::Modifier;
 use ratatui::text::{Line, Span};
 
 use super::App;
+use super::frame::{Entry, GAP};
 use crate::action::Action;
 use crate::chord::Chord;
 use crate::cluster::Handover;
@@ -26,9 +27,6 @@ const TO_MONITOR: Action = Action::new("to-monitor", &[], "monitor", "Switch to 
 
 /// Explains why submissions wait for their tests. The launcher prints the cause.
 const AUTOGRADER_OFF: &str = "autograder is off";
-
-/// The number of columns between two hints.
-const GAP: u16 = 2;
 
 /// A key and its action.
 type Binding = (&'static str, &'static Action);
@@ -56,19 +54,6 @@ enum Failover {
     Running(String),
     /// The result stays until the next key, except one that switches apps.
     Ended(String),
-}
-
-/// A clickable entry of the demo's line.
-struct Hint {
-    key: String,
-    label: &'static str,
-    action: &'static Action,
-}
-
-impl Hint {
-    fn width(&self) -> u16 {
-        u16::try_from(text::width(&self.key) + 1 + text::width(self.label)).unwrap_or(u16::MAX)
-    }
 }
 
 impl<P: Program> App<P> {
@@ -242,8 +227,9 @@ impl<P: Program> App<P> {
         if bindings.is_empty() || self.overlay.is_some() {
             return;
         }
-        let hints = bindings.into_iter().map(|(key, action)| Hint { key: key.into(), label: action.label, action });
-        let (kill, apps): (Vec<Hint>, Vec<Hint>) = hints.partition(|hint| *hint.action == KILL_LEADER);
+        let hints =
+            bindings.into_iter().map(|(key, action)| Entry { key: key.into(), label: action.label.into(), action });
+        let (kill, apps): (Vec<Entry>, Vec<Entry>) = hints.partition(|hint| *hint.action == KILL_LEADER);
         let is_autograder_off = self.demo.as_ref().is_some_and(|demo| demo.is_autograder_off);
         let mut tips = self.tips();
         if !kill.is_empty() {
@@ -283,17 +269,18 @@ impl<P: Program> App<P> {
     }
 
     /// Returns the program's own suggestions, which are for its home screen.
-    fn tips(&self) -> Vec<Hint> {
+    fn tips(&self) -> Vec<Entry> {
         let Some(scope) = self.scope() else { return Vec::new() };
         let Some(home) = self.focused().filter(|layer| layer.about(&self.model).is_home) else { return Vec::new() };
 
         let enabled = P::DEMO_TIPS.iter().filter(|(action, _)| self.disabled(action).is_none());
         let useful = enabled.filter(|(action, _)| home.about(&self.model).useless_tip != Some(action));
-        let hints = useful.map(|(action, label)| Hint { key: self.keymap.display_key(scope, action), label, action });
+        let key = |action: &Action| self.keymap.display_key(scope, action);
+        let hints = useful.map(|(action, label)| Entry { key: key(action), label: (*label).into(), action });
         hints.filter(|hint| !hint.key.is_empty()).collect()
     }
 
-    fn view_hint(&self, hint: &Hint, area: Rect, canvas: &mut Canvas<'_>) {
+    fn view_hint(&self, hint: &Entry, area: Rect, canvas: &mut Canvas<'_>) {
         let theme = canvas.ctx.theme;
         let cell = Rect { width: hint.width(), ..area };
         let key = Span::styled(hint.key.clone(), theme.info.add_modifier(Modifier::BOLD));

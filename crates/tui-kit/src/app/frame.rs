@@ -280,21 +280,21 @@ fn breadcrumbs(titles: &[String], ctx: &RenderContext) -> Line<'static> {
     Line::from(spans)
 }
 
-/// An action's entry in the key bar.
-struct Entry {
-    action: &'static Action,
-    key: String,
-    label: String,
+/// An action's entry in the key bar or in the demo's line.
+pub(super) struct Entry {
+    pub(super) action: &'static Action,
+    pub(super) key: String,
+    pub(super) label: String,
 }
 
 impl Entry {
-    fn width(&self) -> u16 {
+    pub(super) fn width(&self) -> u16 {
         u16::try_from(text::width(&self.key) + 1 + text::width(&self.label)).unwrap_or(u16::MAX)
     }
 }
 
-/// The number of columns between two entries in the key bar.
-const GAP: u16 = 2;
+/// The number of columns between two entries.
+pub(super) const GAP: u16 = 2;
 
 /// Returns the entries that fit into `width` columns, in their original order.
 ///

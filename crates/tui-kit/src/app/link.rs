@@ -24,7 +24,6 @@ pub(super) struct LinkStatus {
 impl LinkStatus {
     /// Records a new connection state. Returns a message for the user if a noticeable outage has just ended.
     pub(super) fn update(&mut self, link: Link, now_ms: i64) -> Option<String> {
-        let was_up = matches!(self.link, Some(Link::Up { .. }) | None);
         let mut sentence = None;
         self.has_given_up |= matches!(link, Link::Down { .. });
         self.busy_since_ms = matches!(link, Link::Busy { .. }).then(|| self.busy_since_ms.unwrap_or(now_ms));
@@ -39,7 +38,6 @@ impl LinkStatus {
                 }
             }
             Link::Connecting | Link::Busy { .. } => {}
-            Link::Retrying { .. } | Link::Down { .. } if was_up => self.outage_since_ms = Some(now_ms),
             Link::Retrying { .. } | Link::Down { .. } => {
                 self.outage_since_ms.get_or_insert(now_ms);
             }

@@ -7,16 +7,10 @@ use super::{SharedScreens, check_auth};
 use crate::program::{Incoming, Reply};
 
 /// Forwards server events to the program, and ensures that only one event stream is active at a time.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct ChangeWatcher {
     /// The sequence number of the active stream.
     current: watch::Sender<u64>,
-}
-
-impl Default for ChangeWatcher {
-    fn default() -> Self {
-        Self { current: watch::Sender::new(0) }
-    }
 }
 
 impl ChangeWatcher {

@@ -4,7 +4,7 @@
 //! ```
 //! use lectern_tui_kit::widgets::reader::{Page, Reader};
 //!
-//! let mut reader = Reader::new();
+//! let mut reader = Reader::default();
 //! assert_eq!(reader.pages_to_fetch(), Some(1..2));
 //! reader.set_total(42);
 //! reader.put(&Page { number: 1, text: "Consensus".into(), scanned: false });
@@ -167,17 +167,13 @@ pub struct Reader {
 }
 
 impl Default for Reader {
+    /// Creates a reader with no pages and an unknown page count.
     fn default() -> Self {
-        Self::new()
+        Self { book: Book::default(), reading: ReadingState::new(ScrollLimit::LastSection) }
     }
 }
 
 impl Reader {
-    /// Creates a reader with no pages and an unknown page count.
-    pub fn new() -> Self {
-        Self { book: Book::default(), reading: ReadingState::new(ScrollLimit::LastSection) }
-    }
-
     /// Sets the number of pages.
     pub fn set_total(&mut self, total: u32) {
         self.book.total = Some(total);
@@ -340,7 +336,7 @@ mod tests {
     }
 
     fn reader(loaded: Range<u32>, total: u32) -> Reader {
-        let mut reader = Reader::new();
+        let mut reader = Reader::default();
         reader.set_total(total);
         for number in loaded {
             reader.put(&page(number, &page_text(number)));
@@ -430,7 +426,7 @@ mod tests {
 
     #[test]
     fn failed_page_shows_error_until_retry() {
-        let mut reader = Reader::new();
+        let mut reader = Reader::default();
         reader.mark_requested(1..2);
         assert!(render_reader(&reader, 60, 5).contains("Loading this page."));
         reader.mark_failed(1..2, &Failure::local("The cluster has no leader."));
@@ -442,7 +438,7 @@ mod tests {
 
     #[test]
     fn assumes_one_more_page_when_total_is_unknown() {
-        let mut reader = Reader::new();
+        let mut reader = Reader::default();
         reader.put(&page(1, "one"));
         assert!(render_reader(&reader, 40, 10).starts_with("page 1\none\n\n── page 2"));
         assert_eq!(reader.pages_to_fetch(), Some(2..3));
@@ -453,13 +449,13 @@ mod tests {
 
     #[test]
     fn shows_notice_when_there_is_no_text() {
-        let mut reader = Reader::new();
+        let mut reader = Reader::default();
         reader.set_total(2);
         reader.put(&Page { number: 1, text: " \n".into(), scanned: true });
         reader.put(&page(2, ""));
         let screen = render_reader(&reader, 100, 10);
         assert!(screen.contains("This page has no text.") && screen.contains("This page is empty."), "{screen}");
-        let mut nothing = Reader::new();
+        let mut nothing = Reader::default();
         nothing.set_total(0);
         assert!(render_reader(&nothing, 40, 10).starts_with("This text has no pages."));
     }
@@ -550,7 +546,7 @@ mod tests {
             width in 0_u16..300,
             height in 0_u16..100,
         ) {
-            let mut reader = Reader::new();
+            let mut reader = Reader::default();
             for (step, number) in steps {
                 match step {
                     0 => reader.put(&page(number, &page_text(number))),

@@ -112,9 +112,9 @@ impl<P: SharedScreens> ReaderScreen<P> {
             _ if list::is_word_document(&material)
                 || lectern_frontend::features::courses::material::is_source(&material) =>
             {
-                Text::Paged(Reader::new())
+                Text::Paged(Reader::default())
             }
-            v1::MaterialKind::Pdf | v1::MaterialKind::Text => Text::Paged(Reader::new()),
+            v1::MaterialKind::Pdf | v1::MaterialKind::Text => Text::Paged(Reader::default()),
             _ if lectern_frontend::features::courses::material::is_page(&material) => {
                 Text::Markdown { view: MarkdownView::with_links(), pages: BTreeMap::new(), total: None, failure: None }
             }

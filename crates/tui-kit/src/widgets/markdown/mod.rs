@@ -84,7 +84,6 @@ fn block_rows(block: &Block, width: usize, plain: bool) -> Vec<Row> {
     let text = &block.text;
     let wrapped = |text_width| wrap::ranges_around_code(text, &block.runs, text_width).into_iter();
     let mut rows: Vec<Row> = match &block.kind {
-        Kind::Paragraph => wrapped(text_width).map(|line| Row(vec![Piece::Text(line)])).collect(),
         Kind::Heading(level) if plain && text_width > level + 2 => {
             let mark = format!("{} ", "#".repeat(*level));
             let lines = wrapped(text_width.saturating_sub(mark.len())).enumerate();
@@ -95,7 +94,7 @@ fn block_rows(block: &Block, width: usize, plain: bool) -> Vec<Row> {
                 })
                 .collect()
         }
-        Kind::Heading(_) => wrapped(text_width).map(|line| Row(vec![Piece::Text(line)])).collect(),
+        Kind::Paragraph | Kind::Heading(_) => wrapped(text_width).map(|line| Row(vec![Piece::Text(line)])).collect(),
         Kind::Code => code_rows(text, text_width, plain),
         Kind::Rule if plain => vec![Row::note("---", Tone::Dim)],
         Kind::Rule => vec![Row::note("─".repeat(text_width), Tone::Dim)],

@@ -22,7 +22,7 @@ const MAX_FOOTNOTE_WIDTH: usize = 40;
 const FORMULA_INDENT: &str = "    ";
 
 /// A block-level element, such as a paragraph, a heading or a table.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Block {
     /// The block's text, before wrapping.
     pub text: String,
@@ -74,7 +74,7 @@ pub enum Mark {
 }
 
 /// The kind of a block.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq)]
 pub enum Kind {
     /// Ordinary word-wrapped text.
     Paragraph,
@@ -89,24 +89,12 @@ pub enum Kind {
 }
 
 /// The structure of a Markdown table.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct Table {
     /// The alignment of each column.
-    pub alignments: Vec<Align>,
+    pub alignments: Vec<Alignment>,
     /// The cells of each row, as byte ranges in the block's text. The first row is the header.
     pub rows: Vec<Vec<Range<usize>>>,
-}
-
-/// The alignment of a column.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Align {
-    /// Left-aligned.
-    #[default]
-    Left,
-    /// Centered.
-    Center,
-    /// Right-aligned.
-    Right,
 }
 
 /// The kind of text, which decides how line breaks and links are shown.
@@ -342,7 +330,6 @@ impl Builder {
                 self.enter(mark);
             }
             Tag::Table(alignments) => {
-                let alignments = alignments.into_iter().map(to_align).collect();
                 self.begin(Kind::Table(Table { alignments, rows: Vec::new() }));
             }
             Tag::TableHead | Tag::TableRow => self.table(|table, _| table.rows.push(Vec::new())),
@@ -597,13 +584,5 @@ fn alert_title(alert: BlockQuoteKind) -> &'static str {
         BlockQuoteKind::Important => "Important",
         BlockQuoteKind::Warning => "Warning",
         BlockQuoteKind::Caution => "Caution",
-    }
-}
-
-fn to_align(alignment: Alignment) -> Align {
-    match alignment {
-        Alignment::None | Alignment::Left => Align::Left,
-        Alignment::Center => Align::Center,
-        Alignment::Right => Align::Right,
     }
 }

@@ -3,7 +3,9 @@
 
 use std::ops::Range;
 
-use super::parse::{Align, Block, Table};
+use pulldown_cmark::Alignment;
+
+use super::parse::{Block, Table};
 use crate::text;
 use crate::widgets::reading::ink::{Piece, Row, TextStyle, Tone};
 use crate::widgets::reading::wrap;
@@ -83,7 +85,7 @@ fn grid(text: &str, table: &Table, widths: &[usize]) -> Vec<Row> {
         for line in 0..lines.iter().map(Vec::len).max().unwrap_or(0) {
             let mut row = Row::default();
             for (column, width) in widths.iter().enumerate() {
-                let align = table.alignments.get(column).copied().unwrap_or_default();
+                let align = table.alignments.get(column).copied().unwrap_or(Alignment::None);
                 if column > 0 {
                     row.0.push(Piece::Decoration(" ".repeat(GAP), TextStyle::default()));
                 }
@@ -107,13 +109,13 @@ fn cell_lines(text: &str, cell: Option<&Range<usize>>, width: usize) -> Vec<Rang
     lines.map(|line| line.start + cell.start..line.end + cell.start).collect()
 }
 
-fn push_cell(row: &mut Row, text: &str, line: Option<&Range<usize>>, width: usize, align: Align) {
+fn push_cell(row: &mut Row, text: &str, line: Option<&Range<usize>>, width: usize, align: Alignment) {
     let used = line.map_or(0, |line| text::width(&text[line.clone()]));
     let free = width.saturating_sub(used);
     let before = match align {
-        Align::Left => 0,
-        Align::Center => free / 2,
-        Align::Right => free,
+        Alignment::None | Alignment::Left => 0,
+        Alignment::Center => free / 2,
+        Alignment::Right => free,
     };
     let space = |columns: usize| Piece::Decoration(" ".repeat(columns), TextStyle::default());
     row.0.push(space(before));
