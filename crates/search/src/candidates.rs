@@ -171,6 +171,10 @@ mod tests {
         }
     }
 
+    fn is_sure_of(question: &str, passages: Vec<Passage>) -> bool {
+        Candidates::new(question, passages, Subject::of(question)).is_sure_by_keywords()
+    }
+
     /// Returns three passages about loops with the given keyword scores.
     fn candidates(question: &str, scores: [f32; 3]) -> Candidates {
         let passages = (0..).zip(scores).map(|(section, score)| passage(section, score, "It repeats."));
@@ -195,10 +199,8 @@ mod tests {
         let both = ask(vec![mentions.clone(), defines]);
         assert_eq!(both.rank_by_keywords()[0].section, 1);
         assert!(both.is_sure_by_keywords());
-        assert!(
-            !ask(vec![mentions, passage(1, 8.0, "We met the sentinel last week, and will meet it again.")])
-                .is_sure_by_keywords()
-        );
+        let rival = passage(1, 8.0, "We met the sentinel last week, and will meet it again.");
+        assert!(!ask(vec![mentions, rival]).is_sure_by_keywords());
     }
 
     #[test]
@@ -231,20 +233,15 @@ mod tests {
 
     #[test]
     fn shared_word_needs_a_clear_lead() {
-        let is_sure = |rival: &str, score| {
-            let passages = vec![passage(0, 9.0, "We have seminars."), passage(1, score, rival)];
-            Candidates::new("seminars", passages, Subject::of("seminars")).is_sure_by_keywords()
-        };
+        let is_sure =
+            |rival, score| is_sure_of("seminars", vec![passage(0, 9.0, "We have seminars."), passage(1, score, rival)]);
         assert!(is_sure("We have labs.", 1.0));
         assert!(!is_sure("We like seminars.", 7.0));
     }
 
     #[test]
     fn only_explanation_of_a_term_needs_no_lead() {
-        let is_sure = |question: &str, text: &str, rival: &str| {
-            let passages = vec![passage(0, 9.0, text), passage(1, 9.0, rival)];
-            Candidates::new(question, passages, Subject::of(question)).is_sure_by_keywords()
-        };
+        let is_sure = |question, text, rival| is_sure_of(question, vec![passage(0, 9.0, text), passage(1, 9.0, rival)]);
         let code = "```\nx\n\nif a:\n  b\nelif c:\n  d\n```";
         assert!(is_sure("what does elif mean?", "`elif` adds a case.", code));
         assert!(!is_sure("what does elif mean?", "`elif` adds a case.", "Put `elif` after `if`."));
@@ -256,10 +253,7 @@ mod tests {
 
     #[test]
     fn never_sure_without_the_symbol() {
-        let is_sure = |text: &str| {
-            let question = "'a generic type variable name scope";
-            Candidates::new(question, vec![passage(0, 9.0, text)], Subject::of(question)).is_sure_by_keywords()
-        };
+        let is_sure = |text| is_sure_of("'a generic type variable name scope", vec![passage(0, 9.0, text)]);
         assert!(is_sure("A generic type variable like `'a` has a scope."));
         assert!(!is_sure("A generic type variable has a scope."));
     }
@@ -268,7 +262,7 @@ mod tests {
     fn lines_of_a_summary_do_not_add_up() {
         let summary = Passage { title: "Summary".into(), ..passage(0, 9.0, "- Pass a list.\n- Fail early.") };
         let rival = passage(1, 5.0, "It may fail.");
-        assert!(!Candidates::new("pass fail", vec![summary, rival], Subject::of("pass fail")).is_sure_by_keywords());
+        assert!(!is_sure_of("pass fail", vec![summary, rival]));
     }
 
     #[test]

@@ -274,22 +274,24 @@ mod tests {
         Material { course: "c".into(), id: "m".into(), title: "Book".into(), audience, sections }
     }
 
+    fn chunks_of(text: &str) -> Vec<Chunk> {
+        chunks(&material(vec![Page { number: 1, text: text.into() }]))
+    }
+
     fn numbered(range: std::ops::Range<usize>) -> String {
         range.map(|n| format!("w{n}")).collect::<Vec<_>>().join(" ")
     }
 
     #[test]
     fn overlap_between_chunks_is_a_whole_sentence() {
-        let text = format!("{}. {}. {}", numbered(0..112), numbered(112..140), numbered(140..400));
-        let cut = chunks(&material(vec![Page { number: 1, text }]));
+        let cut = chunks_of(&format!("{}. {}. {}", numbered(0..112), numbered(112..140), numbered(140..400)));
         assert!(cut[0].text().ends_with("w139."), "{}", cut[0].text());
         assert!(cut[1].text().starts_with("w112 "), "{}", cut[1].text());
     }
 
     #[test]
     fn skips_overlap_after_long_sentence() {
-        let text = format!("{}. {}", numbered(0..140), numbered(140..400));
-        let cut = chunks(&material(vec![Page { number: 1, text }]));
+        let cut = chunks_of(&format!("{}. {}", numbered(0..140), numbered(140..400)));
         assert!(cut[1].text().starts_with("w140 "), "{}", cut[1].text());
     }
 
@@ -320,8 +322,7 @@ mod tests {
 
     #[test]
     fn splits_chinese_text_between_sentences() {
-        let text = "循环重复执行直到条件不再成立。".repeat(200);
-        let cut = chunks(&material(vec![Page { number: 1, text }]));
+        let cut = chunks_of(&"循环重复执行直到条件不再成立。".repeat(200));
         assert!(cut.len() > 10, "{}", cut.len());
         for text in cut.iter().map(Chunk::text) {
             assert!(text.ends_with('。') && text.chars().count() < 2 * TARGET_WORDS, "{text}");
@@ -331,8 +332,7 @@ mod tests {
     #[test]
     fn code_block_stays_with_its_lead_in() {
         let block = format!("Like this:\n\n```\n{}\n\n{}\n```", numbered(100..160), numbered(160..230));
-        let text = format!("{}.\n\n{block}\n\n{}.", numbered(0..100), numbered(230..330));
-        let cut = chunks(&material(vec![Page { number: 1, text }]));
+        let cut = chunks_of(&format!("{}.\n\n{block}\n\n{}.", numbered(0..100), numbered(230..330)));
         assert!(cut.iter().any(|chunk| chunk.text().contains(&block)), "{cut:?}");
         assert!(cut.iter().all(|chunk| !chunk.text().ends_with(':')), "{cut:?}");
     }
@@ -361,7 +361,7 @@ mod tests {
 
     #[test]
     fn blank_material_has_no_chunks() {
-        assert!(chunks(&material(vec![Page { number: 1, text: " \n ".into() }])).is_empty());
+        assert!(chunks_of(" \n ").is_empty());
     }
 
     proptest! {

@@ -131,15 +131,12 @@ mod tests {
         let transfer = v1::SnapshotTransfer { node_id: 3, sending: true, bytes_done: 7, ..Default::default() };
         own.snapshots = vec![transfer];
         let node = &json(&Cluster::from_views(&[busy]))["nodes"][0];
-        assert_eq!(
-            (&node["scrub"]["finished_at"], &node["scrub"]["bytes_done"]),
-            (&"1970-01-01T00:00:00Z".into(), &3.into())
-        );
+        assert_eq!(node["scrub"]["finished_at"], "1970-01-01T00:00:00Z");
+        assert_eq!(node["scrub"]["bytes_done"], 3);
         let snapshot = &node["snapshots"][0];
-        assert_eq!(
-            (&snapshot["node"], &snapshot["direction"], &snapshot["bytes_done"]),
-            (&3.into(), &"sent".into(), &7.into())
-        );
+        assert_eq!(snapshot["node"], 3);
+        assert_eq!(snapshot["direction"], "sent");
+        assert_eq!(snapshot["bytes_done"], 7);
         let silent = json(&Cluster::from_views(&[view(1, 1, 5)]));
         assert_eq!((&silent["nodes"][1]["scrub"], &silent["nodes"][1]["snapshots"]), (&Value::Null, &Value::Null));
     }

@@ -43,15 +43,12 @@ enum Kind {
     TarGz,
 }
 
+const ENDINGS: [(&str, Kind); 5] =
+    [(".zip", Kind::Zip), (".jar", Kind::Zip), (".tar", Kind::Tar), (".tar.gz", Kind::TarGz), (".tgz", Kind::TarGz)];
+
 fn kind(name: &str) -> Option<Kind> {
     let name = name.to_lowercase();
-    let ends = |endings: &[&str]| endings.iter().any(|ending| name.ends_with(ending));
-    match () {
-        () if ends(&[".zip", ".jar"]) => Some(Kind::Zip),
-        () if ends(&[".tar"]) => Some(Kind::Tar),
-        () if ends(&[".tar.gz", ".tgz"]) => Some(Kind::TarGz),
-        () => None,
-    }
+    ENDINGS.into_iter().find(|(ending, _)| name.ends_with(ending)).map(|(_, kind)| kind)
 }
 
 /// Lists an archive's contents as a tree with file sizes. Returns an error message if the archive can't be read.
@@ -206,7 +203,7 @@ fn format_tree(entries: &[Entry]) -> String {
     let files = entries.iter().filter(|(_, size)| size.is_some()).count();
     let bytes = entries.iter().filter_map(|(_, size)| *size).fold(0, u64::saturating_add);
     let more = if hidden == 0 { String::new() } else { format!("\n... and {hidden} more lines") };
-    let count = text::count(u32::try_from(files).unwrap_or(u32::MAX), "file", "files");
+    let count = text::count(files, "file", "files");
     format!("{count}, {} unpacked\n\n{}{more}", text::size(bytes), lines.join("\n"))
 }
 

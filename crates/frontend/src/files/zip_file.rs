@@ -106,16 +106,15 @@ pub fn check_size(archive: &mut ZipArchive<impl Read + Seek>, max_files: usize) 
 /// nothing is written outside the folder, whatever paths the archive contains.
 pub fn unpack(zip: &Path, into: &Path, replace: bool) -> Result<Vec<Unpacked>> {
     let file = File::open(zip).map_err(|error| Error::io(zip, error))?;
-    let to_error = |error: ZipError| {
-        let why = match error {
-            ZipError::UnsupportedArchive(ZipError::PASSWORD_REQUIRED) => "it is protected by a password".into(),
-            error => text::clean(&error.to_string()),
-        };
-        Error::local_file(format!("{} cannot be unpacked: {why}", zip.display()))
+    let cannot_unpack = |why: String| Error::local_file(format!("{} cannot be unpacked: {why}", zip.display()));
+    let to_error = |error: ZipError| match error {
+        ZipError::UnsupportedArchive(ZipError::PASSWORD_REQUIRED) => {
+            cannot_unpack("it is protected by a password".into())
+        }
+        error => cannot_unpack(text::clean(&error.to_string())),
     };
     let mut archive = ZipArchive::new(file).map_err(to_error)?;
-    check_size(&mut archive, MAX_FILES)
-        .map_err(|why| Error::local_file(format!("{} cannot be unpacked: {why}", zip.display())))?;
+    check_size(&mut archive, MAX_FILES).map_err(cannot_unpack)?;
     let (mut unpacked, mut remaining_bytes) = (Vec::new(), MAX_UNPACKED_BYTES);
     let mut names = LocalNames::default();
     for index in 0..archive.len() {
@@ -236,12 +235,8 @@ mod tests {
 
     #[test]
     fn rejects_zip_whose_index_exceeds_limits() {
-        let mut writer = zip::ZipWriter::new(io::Cursor::new(Vec::new()));
-        writer.start_file("a", zip::write::SimpleFileOptions::default()).unwrap();
-        writer.write_all(b"a").unwrap();
-        let mut bytes = writer.finish().unwrap().into_inner();
-        let check =
-            |bytes: &[u8], max_files| check_size(&mut ZipArchive::new(io::Cursor::new(bytes)).unwrap(), max_files);
+        let mut bytes = zip_bytes(&[("a", "a")]);
+        let check = |bytes: &[u8], max_files| check_size(&mut ZipArchive::new(Cursor::new(bytes)).unwrap(), max_files);
         assert_eq!((check(&bytes, 1), check(&bytes, 0)), (Ok(()), Err("it has more than 0 files".into())));
         // The central directory has the unpacked size at offset 24.
         let size = bytes.windows(4).position(|magic| magic == b"PK\x01\x02").unwrap() + 24;

@@ -113,11 +113,8 @@ pub fn not_submitted(error: Error) -> Error {
 
 async fn submit(session: &Session) -> Result<()> {
     let connection = Connection::take()?;
-    let mut updates = String::new();
-    io::stdin()
-        .take(MAX_UPDATES_BYTES)
-        .read_to_string(&mut updates)
-        .map_err(|error| Error::io("standard input", error))?;
+    let input = io::stdin().take(MAX_UPDATES_BYTES);
+    let updates = io::read_to_string(input).map_err(|error| Error::io("standard input", error))?;
     let commit = pushed::commit(&updates)?;
     let assignment: AssignmentRef = connection.assignment.parse().map_err(Error::usage)?;
     let options = parse_options(&push_options())?;
@@ -143,11 +140,8 @@ fn require_own_team(commit: &str, connection: &Connection) -> Result<()> {
     let Main { tip, unstored, .. } = &connection.main;
     let is_submitted = |former: &str| tip.iter().chain(unstored).any(|tip| contains(tip, former));
     if commits.iter().any(|former| contains(commit, former) && !is_submitted(former)) {
-        let advice = team_change::ADVICE;
-        return Err(Error::rejected(
-            Reason::WrongState,
-            format!("{summary}, and this push has the former team's work. {advice}"),
-        ));
+        let message = format!("{summary}, and this push has the former team's work. {}", team_change::ADVICE);
+        return Err(Error::rejected(Reason::WrongState, message));
     }
     if *is_recent {
         output::note(&format!("Note: {summary}. Everything in this push counts for the new team."));

@@ -192,14 +192,13 @@ mod tests {
         fs::create_dir(&folder).unwrap();
         fs::write(folder.join("run.sh"), "echo run\n").unwrap();
         let programs = ["run.sh".to_owned()];
-        let first = commit_version(&repository, &assignment, &folder, &programs, 1_790_000_000_999, None).unwrap();
-        assert_eq!(
-            commit_version(&repository, &assignment, &folder, &programs, 1_790_000_100_000, Some(&first)).unwrap(),
-            first
-        );
+        let commit = |at_ms, parent: Option<&String>| {
+            commit_version(&repository, &assignment, &folder, &programs, at_ms, parent).unwrap()
+        };
+        let first = commit(1_790_000_000_999, None);
+        assert_eq!(commit(1_790_000_100_000, Some(&first)), first);
         fs::write(folder.join("walk.py"), "pass\n").unwrap();
-        let second =
-            commit_version(&repository, &assignment, &folder, &programs, 1_790_000_200_000, Some(&first)).unwrap();
+        let second = commit(1_790_000_200_000, Some(&first));
         let log = run(&mut repository.git(&["log", "--reverse", "--format=%H", &second])).unwrap();
         assert_eq!(
             log.lines().collect::<Vec<_>>(),

@@ -24,11 +24,7 @@ impl TeamChange {
     /// Returns the caller's change of teams, if there was one.
     pub async fn read(assignment: &AssignmentRef, session: &Session) -> Result<Option<Self>> {
         let Some(team) = assignment::get(assignment, session).await?.team else { return Ok(None) };
-        let attempts = session.list(v1::ListAttemptsRequest {
-            course: assignment.course.clone(),
-            assignment: assignment.assignment.clone(),
-            ..v1::ListAttemptsRequest::default()
-        });
+        let attempts = session.list(assignment.request::<v1::ListAttemptsRequest>());
         let mut former_name = None;
         let mut commits = Vec::new();
         let mut is_recent = false;

@@ -92,17 +92,10 @@ pub fn span(seconds: u64) -> String {
 
 /// Formats a size in bytes: `20.0 MiB`.
 pub fn size(bytes: u64) -> String {
-    const STEP: u64 = 1024;
-    let mut unit = STEP;
-    for name in ["KiB", "MiB", "GiB", "TiB"] {
-        if bytes < unit * STEP || name == "TiB" {
-            return if bytes < STEP {
-                format!("{bytes} B")
-            } else {
-                format!("{}.{} {name}", bytes / unit, bytes % unit * 10 / unit)
-            };
+    for (name, unit) in [("TiB", 1_u64 << 40), ("GiB", 1 << 30), ("MiB", 1 << 20), ("KiB", 1 << 10)] {
+        if bytes >= unit {
+            return format!("{}.{} {name}", bytes / unit, bytes % unit * 10 / unit);
         }
-        unit *= STEP;
     }
     format!("{bytes} B")
 }

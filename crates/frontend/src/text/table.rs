@@ -99,24 +99,19 @@ fn render(
 /// First truncates columns to `COMFORTABLE_WIDTH`, then hides optional columns from right to left, then truncates to
 /// `MIN_WIDTH`. If the table is still too wide, the terminal wraps it.
 fn fit(natural: &[usize], columns: &[Column<'_>], max_width: usize) -> Vec<Option<usize>> {
-    let mut hidden = vec![false; columns.len()];
-    let visible_widths = |hidden: &[bool]| -> Vec<Option<usize>> {
-        natural.iter().zip(hidden).map(|(width, out)| (!out).then_some(*width)).collect()
-    };
-    let optional_columns = (0..columns.len()).rev().filter(|index| columns[*index].overflow == Overflow::Hide);
-    for next in optional_columns.map(Some).chain([None]) {
-        let mut widths = visible_widths(&hidden);
+    let mut visible: Vec<Option<usize>> = natural.iter().copied().map(Some).collect();
+    let mut optional = (0..columns.len()).rev().filter(|index| columns[*index].overflow == Overflow::Hide);
+    loop {
+        let mut widths = visible.clone();
         shrink(&mut widths, columns, max_width, COMFORTABLE_WIDTH);
         if total_width(&widths) <= max_width {
             return widths;
         }
-        if let Some(index) = next {
-            hidden[index] = true;
-        }
+        let Some(index) = optional.next() else { break };
+        visible[index] = None;
     }
-    let mut widths = visible_widths(&hidden);
-    shrink(&mut widths, columns, max_width, MIN_WIDTH);
-    widths
+    shrink(&mut visible, columns, max_width, MIN_WIDTH);
+    visible
 }
 
 /// Repeatedly narrows the widest truncatable column, until the table fits or all such columns are down to `floor`.

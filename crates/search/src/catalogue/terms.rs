@@ -104,39 +104,36 @@ mod tests {
 
     #[test]
     fn words_are_stemmed_and_last_word_is_a_prefix() {
-        assert_eq!(parse_query("the loops of recu"), [word("loop"), partial_word("recu", "recu")]);
-        assert_eq!(parse_query("loops loop "), [word("loop")]);
-        assert_eq!(
-            parse_query("for if"),
-            [word("for"), partial_word("if", "if")],
-            "a query of only stop words keeps them"
-        );
-        assert_eq!(parse_query("x"), [word("x")]);
-        assert_eq!(
-            parse_query("½ loops "),
-            [word("1\u{2044}2"), word("loop")],
-            "the query is normalised like the index"
-        );
-        assert_eq!(parse_query("a // or %"), [word("//")]);
-        assert_eq!(parse_query("%"), [word("%")]);
-        assert_eq!(parse_query("KeyError "), [word("keyerror"), word("key"), word("error")]);
-        assert_eq!(parse_query("^(a+)+$ OR *:* \\"), [word("*:*")], "operators have no special meaning");
-        assert_eq!(parse_query("the |> "), [word("|>")]);
+        for (query, terms) in [
+            ("the loops of recu", vec![word("loop"), partial_word("recu", "recu")]),
+            ("loops loop ", vec![word("loop")]),
+            // A query of only stop words keeps them.
+            ("for if", vec![word("for"), partial_word("if", "if")]),
+            ("x", vec![word("x")]),
+            // The query is normalised like the index.
+            ("½ loops ", vec![word("1\u{2044}2"), word("loop")]),
+            ("a // or %", vec![word("//")]),
+            ("%", vec![word("%")]),
+            ("KeyError ", vec![word("keyerror"), word("key"), word("error")]),
+            // Operators have no special meaning.
+            ("^(a+)+$ OR *:* \\", vec![word("*:*")]),
+            ("the |> ", vec![word("|>")]),
+        ] {
+            assert_eq!(parse_query(query), terms, "{query}");
+        }
     }
 
     #[test]
     fn parses_quoted_words_as_phrase() {
-        assert_eq!(
-            parse_query("\"Merge the sorts\" fast"),
-            [phrase(&["merge", "the", "sorts"]), partial_word("fast", "fast")]
-        );
-        assert_eq!(parse_query("„eins zwei“«drei»"), [phrase(&["eins", "zwei"]), phrase(&["drei"])]);
-        assert_eq!(
-            parse_query("\"merge fa"),
-            [word("merg"), partial_word("fa", "fa")],
-            "an unclosed quote is not a phrase"
-        );
-        assert_eq!(parse_query("排序 算法x"), [phrase(&["排", "序"]), phrase(&["算", "法"]), word("x")]);
+        for (query, terms) in [
+            ("\"Merge the sorts\" fast", vec![phrase(&["merge", "the", "sorts"]), partial_word("fast", "fast")]),
+            ("„eins zwei“«drei»", vec![phrase(&["eins", "zwei"]), phrase(&["drei"])]),
+            // An unclosed quote is not a phrase.
+            ("\"merge fa", vec![word("merg"), partial_word("fa", "fa")]),
+            ("排序 算法x", vec![phrase(&["排", "序"]), phrase(&["算", "法"]), word("x")]),
+        ] {
+            assert_eq!(parse_query(query), terms, "{query}");
+        }
     }
 
     #[test]

@@ -26,6 +26,22 @@ fn by_course(from_ms: i64) -> VisibleTo {
     VisibleTo::ByCourse { from_ms }
 }
 
+fn put(key: &str, text: &str) -> Change {
+    Change::Put(item(key, "Notes", by_course(0), vec![page(1, text)]))
+}
+
+/// Writes an index of one item into a new directory, and closes it.
+fn stored_index() -> tempfile::TempDir {
+    let directory = tempfile::tempdir().unwrap();
+    Catalogue::open(directory.path()).unwrap().apply(vec![put("m1", "stable")]).unwrap();
+    directory
+}
+
+fn index_file(directory: &Path, extension: &str) -> std::path::PathBuf {
+    let mut files = std::fs::read_dir(directory).unwrap().map(|file| file.unwrap().path());
+    files.find(|path| path.extension().is_some_and(|it| it == extension)).unwrap()
+}
+
 fn catalogue(items: Vec<Item>) -> Catalogue {
     let catalogue = Catalogue::in_memory().unwrap();
     catalogue.apply(items.into_iter().map(Change::Put).collect()).unwrap();
@@ -176,16 +192,13 @@ fn applies_updates_and_removals() {
 
 #[test]
 fn index_persists_until_version_changes() {
-    let directory = tempfile::tempdir().unwrap();
-    let path = directory.path().join("search");
-    let open = || Catalogue::open(&path).unwrap();
-    let put = Change::Put(item("m1", "Sorting", by_course(0), vec![page(1, "stable")]));
-    open().apply(vec![put]).unwrap();
+    let directory = stored_index();
+    let open = || Catalogue::open(directory.path()).unwrap();
     let again = open();
     assert_eq!(again.passage_count(), 2);
     assert!(again.bytes() > 0);
     drop(again);
-    std::fs::write(path.join("lectern-version"), "0").unwrap();
+    std::fs::write(directory.path().join("lectern-version"), "0").unwrap();
     assert_eq!(open().passage_count(), 0);
 }
 
@@ -193,10 +206,9 @@ fn index_persists_until_version_changes() {
 fn corrupt_file_is_detected_by_integrity_check() {
     let directory = tempfile::tempdir().unwrap();
     let catalogue = Catalogue::open(directory.path()).unwrap();
-    catalogue.apply(vec![Change::Put(item("m1", "Sorting", by_course(0), vec![page(1, "stable")]))]).unwrap();
+    catalogue.apply(vec![put("m1", "stable")]).unwrap();
     catalogue.check().unwrap();
-    let files = std::fs::read_dir(directory.path()).unwrap().map(|file| file.unwrap().path());
-    let stored = files.into_iter().find(|path| path.extension().is_some_and(|it| it == "store")).unwrap();
+    let stored = index_file(directory.path(), "store");
     let mut bytes = std::fs::read(&stored).unwrap();
     bytes[0] ^= 1;
     std::fs::write(&stored, bytes).unwrap();
@@ -205,12 +217,8 @@ fn corrupt_file_is_detected_by_integrity_check() {
 
 #[test]
 fn damaged_index_cannot_be_opened() {
-    let directory = tempfile::tempdir().unwrap();
-    let path = directory.path().join("search");
-    let put = Change::Put(item("m1", "Sorting", by_course(0), vec![page(1, "stable")]));
-    Catalogue::open(&path).unwrap().apply(vec![put]).unwrap();
-    let files = std::fs::read_dir(&path).unwrap().map(|file| file.unwrap().path());
-    let terms = files.into_iter().find(|path| path.extension().is_some_and(|it| it == "term")).unwrap();
+    let directory = stored_index();
+    let terms = index_file(directory.path(), "term");
     let mut bytes = std::fs::read(&terms).unwrap();
     // A tantivy file ends with a footer (which holds the checksum), the footer's length and a magic number. Corrupt the
     // section offsets just before the footer, because tantivy trusts those offsets without checking.
@@ -218,7 +226,7 @@ fn damaged_index_cannot_be_opened() {
     let end = bytes.len() - 8 - footer_len;
     bytes[end - 4..end].fill(0xff);
     std::fs::write(&terms, bytes).unwrap();
-    let Err(error) = Catalogue::open(&path) else { panic!("it was opened") };
+    let Err(error) = Catalogue::open(directory.path()) else { panic!("it was opened") };
     assert!(error.to_string().contains("not as it was written"), "{error}");
 }
 
@@ -244,24 +252,18 @@ fn replacing_text_frees_disk_space() {
         let words = (0..4_000).map(|n: u32| format!("{:x}", (n ^ seed).wrapping_mul(2_654_435_761)));
         words.collect::<Vec<String>>().join(" ")
     };
-    let put = |seed| {
-        catalogue.apply(vec![Change::Put(item("m1", "Notes", by_course(0), vec![page(1, &text(seed))]))]).unwrap();
-    };
-    put(0);
+    let replace = |seed| catalogue.apply(vec![put("m1", &text(seed))]).unwrap();
+    replace(0);
     let initial_bytes = catalogue.bytes();
-    (1..12).for_each(put);
-    assert!(
-        catalogue.bytes() < 4 * initial_bytes,
-        "the index grew to {} bytes from {initial_bytes}",
-        catalogue.bytes()
-    );
+    (1..12).for_each(replace);
+    let bytes = catalogue.bytes();
+    assert!(bytes < 4 * initial_bytes, "the index grew to {bytes} bytes from {initial_bytes}");
 }
 
 #[test]
 fn update_leaves_other_segments_untouched() {
     let directory = tempfile::tempdir().unwrap();
     let segments = || tantivy::Index::open_in_dir(directory.path()).unwrap().searchable_segment_ids().unwrap();
-    let put = |key: &str, text: &str| Change::Put(item(key, "Notes", by_course(0), vec![page(1, text)]));
     let catalogue = Catalogue::open(directory.path()).unwrap();
     catalogue.apply((0..500).map(|number| put(&format!("m{number}"), "stable")).collect()).unwrap();
     let large = segments();

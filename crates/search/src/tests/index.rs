@@ -1,7 +1,5 @@
 //! Tests for the passage index: matching, ranking, visibility and updates.
 
-use std::path::Path;
-
 use proptest::prelude::*;
 
 use crate::*;
@@ -89,6 +87,7 @@ fn staff_only_material_causes_whole_batch_to_be_rejected() {
     assert_eq!(index.position().expect("a position").as_deref(), Some("1"));
 }
 
+/// A material that becomes staff-only has to be removed from the index.
 #[test]
 fn updates_and_removals_apply_immediately() {
     let index = index_with(&[put_text("cs", "m", 0, "tuples are immutable")]);
@@ -100,26 +99,18 @@ fn updates_and_removals_apply_immediately() {
     assert_eq!(index.chunks(), 0);
 }
 
-/// A material that becomes staff-only has to be removed from the index.
-#[test]
-fn removed_material_is_not_found() {
-    let index = index_with(&[put_text("cs", "m", 0, "the answer is forty two")]);
-    index.apply(&[Change::Remove("m".into())], "2").expect("a change");
-    assert!(matching_materials(&index, "cs", "forty two").is_empty());
-}
-
 #[test]
 fn reopening_keeps_index_unless_version_differs() {
     let directory = tempfile::tempdir().expect("a directory");
     let path = directory.path().join("search");
-    let open = |path: &Path| Index::open(path).expect("an index");
-    open(&path).apply(&[put_text("cs", "m", 0, "loops repeat")], "event 7").expect("a change");
-    let again = open(&path);
+    let open = || Index::open(&path).expect("an index");
+    open().apply(&[put_text("cs", "m", 0, "loops repeat")], "event 7").expect("a change");
+    let again = open();
     assert_eq!(matching_materials(&again, "cs", "loop"), ["m"]);
     assert_eq!(again.position().expect("a position").as_deref(), Some("event 7"));
     drop(again);
     std::fs::write(path.join("lectern-version"), "0").expect("a file");
-    let reopened = open(&path);
+    let reopened = open();
     assert_eq!((reopened.chunks(), reopened.position().expect("a position")), (0, None));
 }
 

@@ -420,11 +420,8 @@ mod tests {
 
     #[test]
     fn traceback_names_the_students_file() {
-        let output = "File \"/autograder/submission/src/a.py\", line 3".to_owned();
-        let report =
-            v1::CheckReport { tests: vec![v1::TestResult { output, ..Default::default() }], ..Default::default() };
-
-        let shown = describe(&v1::Check { report: Some(report), ..Default::default() }, false);
+        let output = "File \"/autograder/submission/src/a.py\", line 3";
+        let shown = describe(&checked(vec![test("a", false, output)]), false);
         assert!(shown.contains("File \"src/a.py\", line 3"), "{shown}");
     }
 }

@@ -332,6 +332,16 @@ mod tests {
 
     use super::*;
 
+    fn folder_with(names: &[&str]) -> tempfile::TempDir {
+        let root = tempfile::tempdir().unwrap();
+        for name in names {
+            let path = root.path().join(name);
+            fs::create_dir_all(path.parent().unwrap()).unwrap();
+            fs::write(path, name).unwrap();
+        }
+        root
+    }
+
     fn junk_labels(names: &[&str]) -> Vec<String> {
         find_junk(names.iter().copied()).iter().map(Junk::describe).collect()
     }
@@ -370,42 +380,27 @@ mod tests {
 
     #[test]
     fn attachments_keep_folder_name_and_skip_junk() {
-        let root = tempfile::tempdir().unwrap();
-        for name in ["walk.py", "short/steps.txt", "long/steps.txt", "long/__pycache__/x.pyc"] {
-            let path = root.path().join(name);
-            fs::create_dir_all(path.parent().unwrap()).unwrap();
-            fs::write(path, name).unwrap();
-        }
-        let names = |paths: &[&str]| -> Vec<String> {
-            let paths: Vec<PathBuf> = paths.iter().map(|path| root.path().join(path)).collect();
-            collect_attachments(None, &paths).unwrap().0.into_iter().map(|file| file.name).collect()
-        };
-        assert_eq!(names(&["walk.py", "short", "long/"]), ["walk.py", "short/steps.txt", "long/steps.txt"]);
-        fs::create_dir(root.path().join("empty")).unwrap();
-        assert!(
-            collect_attachments(None, &[root.path().join("empty")])
-                .unwrap_err()
-                .to_string()
-                .contains("no files to attach")
-        );
+        let root = folder_with(&["walk.py", "short/steps.txt", "long/steps.txt", "long/__pycache__/x.pyc"]);
+        let path = |name: &str| root.path().join(name);
+        let (files, _) = collect_attachments(None, &["walk.py", "short", "long/"].map(path)).unwrap();
+        let names: Vec<&str> = files.iter().map(|file| &*file.name).collect();
+        assert_eq!(names, ["walk.py", "short/steps.txt", "long/steps.txt"]);
+
+        fs::create_dir(path("empty")).unwrap();
+        let error = collect_attachments(None, &[path("empty")]).unwrap_err();
+        assert!(error.to_string().contains("no files to attach"));
     }
 
     #[test]
     fn starter_files_are_attached_at_top_level() {
-        let root = tempfile::tempdir().unwrap();
+        let root = folder_with(&["starter/.vscode/launch.json", "starter/main.py", "starter/lib/a.py", "data/a.txt"]);
         let path = |name: &str| root.path().join(name);
-        for name in ["starter/.vscode/launch.json", "starter/main.py", "starter/lib/a.py", "data/a.txt"] {
-            fs::create_dir_all(path(name).parent().unwrap()).unwrap();
-            fs::write(path(name), name).unwrap();
-        }
         let (files, _) = collect_attachments(Some(&path("starter/")), &[path("data")]).unwrap();
-        assert_eq!(
-            files.iter().map(|file| &*file.name).collect::<Vec<_>>(),
-            [".vscode/launch.json", "lib/a.py", "main.py", "data/a.txt"]
-        );
-        assert!(
-            collect_attachments(Some(&path("data/a.txt")), &[]).unwrap_err().to_string().contains("is not a folder")
-        );
+        let names: Vec<&str> = files.iter().map(|file| &*file.name).collect();
+        assert_eq!(names, [".vscode/launch.json", "lib/a.py", "main.py", "data/a.txt"]);
+
+        let error = collect_attachments(Some(&path("data/a.txt")), &[]).unwrap_err();
+        assert!(error.to_string().contains("is not a folder"));
     }
 
     #[test]

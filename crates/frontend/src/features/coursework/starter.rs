@@ -356,19 +356,33 @@ pub(super) fn hex_digest(path: &Path) -> Option<String> {
 mod tests {
     use super::*;
 
+    fn hw1() -> AssignmentRef {
+        AssignmentRef::new("cs101", "hw1")
+    }
+
+    fn given(name: &str, text: &str) -> v1::FileRef {
+        let digest = blake3::hash(text.as_bytes()).as_bytes().to_vec();
+        v1::FileRef { name: name.into(), digest, ..Default::default() }
+    }
+
+    fn assignment_with(kind: SubmissionType, attachments: &[v1::FileRef]) -> v1::Assignment {
+        let settings = v1::AssignmentSettings { submission_types: vec![kind.into()], ..Default::default() };
+        v1::Assignment { settings: Some(settings), attachments: attachments.to_vec(), ..Default::default() }
+    }
+
+    fn local_file(dir: &Path, name: &str, text: &str) -> LocalFile {
+        let path = dir.join(name);
+        fs::create_dir_all(path.parent().unwrap()).unwrap();
+        fs::write(&path, text).unwrap();
+        LocalFile { path, name: name.into() }
+    }
+
     #[test]
     fn starter_file_reflects_submission_settings() {
         let starter = |kind: SubmissionType, extensions: &[&str]| {
-            let settings = v1::AssignmentSettings {
-                submission_types: vec![kind.into()],
-                allowed_extensions: extensions.iter().map(|&extension| extension.to_owned()).collect(),
-                ..Default::default()
-            };
-            let attachments =
-                ["sheet.pdf", "template.py"].map(|name| v1::FileRef { name: name.into(), ..Default::default() });
-            let details =
-                v1::Assignment { settings: Some(settings), attachments: attachments.into(), ..Default::default() };
-            let starter = StarterFile::new(&"cs101/hw1".parse().unwrap(), &details, &[]);
+            let mut details = assignment_with(kind, &[given("sheet.pdf", ""), given("template.py", "")]);
+            details.settings.as_mut().unwrap().allowed_extensions = extensions.iter().map(|&it| it.into()).collect();
+            let starter = StarterFile::new(&hw1(), &details, &[]);
             (starter.files_alone, starter.not_taken)
         };
         assert_eq!(starter(SubmissionType::Directory, &[]), (false, vec![]));
@@ -380,8 +394,7 @@ mod tests {
     #[test]
     fn digests_need_no_new_field() {
         let digests: Digests = ["/", "main.py", "odd\n\x7f.py"].map(|name| (name.to_owned(), "00".to_owned())).into();
-        let name = AssignmentRef::new("cs101", "hw1");
-        let text = marker_text(&name, &v1::Assignment::default(), &[], &digests).unwrap();
+        let text = marker_text(&hw1(), &v1::Assignment::default(), &[], &digests).unwrap();
 
         let table: toml::Table = toml::from_str(&text).unwrap();
         let mut fields: Vec<&String> = table.keys().collect();
@@ -390,22 +403,18 @@ mod tests {
 
         let dir = tempfile::tempdir().unwrap();
         fs::write(dir.path().join(STARTER_FILE), text.replace('\n', "\r\n")).unwrap();
-        assert_eq!(recorded_digests(dir.path(), &name).unwrap(), Some(digests));
+        assert_eq!(recorded_digests(dir.path(), &hw1()).unwrap(), Some(digests));
     }
 
     /// If the staff correct a starter file, a student who still has the old version must be able to push.
     #[test]
     fn omits_earlier_starter_files() {
         let dir = tempfile::tempdir().unwrap();
-        let path = dir.path().join("a.txt");
-        fs::write(&path, "old").unwrap();
-        let settings =
-            v1::AssignmentSettings { submission_types: vec![SubmissionType::Files.into()], ..Default::default() };
-        let details = v1::Assignment { settings: Some(settings), ..Default::default() };
+        let details = assignment_with(SubmissionType::Files, &[]);
         let select = |content: &[u8]| {
             let earlier = [("data/a.txt".to_owned(), text::hex(blake3::hash(content).as_bytes()))];
-            let files = vec![LocalFile { path: path.clone(), name: "data/a.txt".into() }];
-            select_files_to_submit(&AssignmentRef::new("cs101", "hw1"), &details, &earlier, files)
+            let files = vec![local_file(dir.path(), "data/a.txt", "old")];
+            select_files_to_submit(&hw1(), &details, &earlier, files)
         };
         assert!(select(b"old").0.is_empty());
         assert!(select(b"other").1);
@@ -415,25 +424,11 @@ mod tests {
     fn starter_code_is_submitted_with_its_folders() {
         let dir = tempfile::tempdir().unwrap();
         let select = |names: [&str; 3], changed: &str, takes_folders: bool| {
-            let files = names.map(|name| {
-                let path = dir.path().join(name.replace('/', "-"));
-                fs::write(&path, if name == changed { "mine" } else { "given" }).unwrap();
-                LocalFile { path, name: name.into() }
-            });
-            let digest = blake3::hash(b"given").as_bytes().to_vec();
-            let given =
-                names.map(|name| v1::FileRef { name: name.into(), digest: digest.clone(), ..Default::default() });
-            let settings =
-                v1::AssignmentSettings { submission_types: vec![SubmissionType::Files.into()], ..Default::default() };
-            let details = v1::Assignment {
-                settings: Some(settings),
-                attachments: given.into(),
-                takes_folders,
-                ..Default::default()
-            };
+            let files = names.map(|name| local_file(dir.path(), name, if name == changed { "mine" } else { "given" }));
+            let attachments = names.map(|name| given(name, "given"));
+            let details = v1::Assignment { takes_folders, ..assignment_with(SubmissionType::Files, &attachments) };
 
-            let (files, is_directory) =
-                select_files_to_submit(&AssignmentRef::new("cs101", "hw1"), &details, &[], files.into());
+            let (files, is_directory) = select_files_to_submit(&hw1(), &details, &[], files.into());
             (files.len(), is_directory)
         };
 
@@ -449,45 +444,29 @@ mod tests {
     #[test]
     fn omits_provided_files_unless_changed() {
         let dir = tempfile::tempdir().unwrap();
-        let file = |name: &str, text: &str| {
-            let path = dir.path().join(name);
-            fs::create_dir_all(path.parent().unwrap()).unwrap();
-            fs::write(&path, text).unwrap();
-            LocalFile { path, name: name.into() }
-        };
-        let given = |name: &str, text: &str| v1::FileRef {
-            name: name.into(),
-            digest: blake3::hash(text.as_bytes()).as_bytes().to_vec(),
-            ..Default::default()
-        };
+        let file = |name: &str, text: &str| local_file(dir.path(), name, text);
         let started = |kind: SubmissionType| {
-            let settings = v1::AssignmentSettings { submission_types: vec![kind.into()], ..Default::default() };
-            let attachments = vec![given("data.zip", "zip"), given("data/a.txt", "a"), given("main.py", "m")];
-            let details = v1::Assignment { settings: Some(settings), attachments, ..Default::default() };
+            let attachments = [given("data.zip", "zip"), given("data/a.txt", "a"), given("main.py", "m")];
+            let details = assignment_with(kind, &attachments);
             let unpacked = Unpacked {
                 name: "more/b.txt".into(),
                 digest: *blake3::hash(b"b").as_bytes(),
                 kept_existing: false,
                 executable: false,
             };
-            write_starter_file(dir.path(), &"cs101/hw1".parse().unwrap(), &details, &[unpacked]).unwrap();
-            find(dir.path()).unwrap().unwrap()
+            write_starter_file(dir.path(), &hw1(), &details, &[unpacked]).unwrap();
+            find(dir.path()).unwrap().unwrap().starter
         };
+
         let directory = started(SubmissionType::Directory);
-        assert!(directory.starter.should_omit(&file("data.zip", "zip"), true));
-        assert!(!directory.starter.should_omit(&file("data.zip", "mine"), true));
-        assert!(
-            !directory.starter.should_omit(&file("data/a.txt", "a"), true),
-            "unpacked files are kept so the submission runs"
-        );
+        assert!(directory.should_omit(&file("data.zip", "zip"), true));
+        assert!(!directory.should_omit(&file("data.zip", "mine"), true));
+        assert!(!directory.should_omit(&file("data/a.txt", "a"), true), "the submission needs unpacked files to run");
+
         let files = started(SubmissionType::Files);
-        assert!(
-            files.starter.should_omit(&file("data/a.txt", "a"), false)
-                && files.starter.should_omit(&file("more/b.txt", "b"), false)
-        );
-        assert!(
-            !files.starter.should_omit(&file("data/a.txt", "changed"), false)
-                && !files.starter.should_omit(&file("main.py", "m"), false)
-        );
+        assert!(files.should_omit(&file("data/a.txt", "a"), false));
+        assert!(files.should_omit(&file("more/b.txt", "b"), false));
+        assert!(!files.should_omit(&file("data/a.txt", "changed"), false));
+        assert!(!files.should_omit(&file("main.py", "m"), false));
     }
 }

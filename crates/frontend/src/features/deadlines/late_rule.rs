@@ -372,11 +372,8 @@ mod tests {
         let rules = v1::Quiz { time_limit_seconds: 600, ..Default::default() };
         let quiz = assignment(rule(&[("steps", "deduct=20,every=1d")]), &[0]);
         assert_eq!(quiz_warning(&quiz, &rules, -700_000), None);
-        assert!(
-            quiz_warning(&quiz, &rules, -100_000)
-                .unwrap()
-                .ends_with("Using all your time costs up to 20 of 100 points.")
-        );
+        let warning = quiz_warning(&quiz, &rules, -100_000).unwrap();
+        assert!(warning.ends_with("Using all your time costs up to 20 of 100 points."));
         assert!(quiz_warning(&quiz, &rules, 100_000).unwrap().ends_with("Finishing now costs up to 20 of 100 points."));
     }
 

@@ -290,25 +290,18 @@ mod tests {
 
     #[test]
     fn summarizes_notifications_by_kind() {
-        let notification = |kind: NotificationKind| Notification { kind: kind.into(), count: 1, ..Default::default() };
-        let grade = Notification {
-            score: Some(8 * POINT),
-            points_possible: 10 * POINT,
-            ..notification(NotificationKind::Grade)
-        };
-        assert_eq!(summarize(&grade), "graded 8 / 10");
-        assert_eq!(summarize(&notification(NotificationKind::Message)), "1 new message");
-        assert_eq!(
-            summarize(&Notification { accepted: true, ..notification(NotificationKind::Extension) }),
-            "late work granted"
-        );
-        assert_eq!(summarize(&notification(NotificationKind::Dates)), "dates changed");
-        let past_due = Notification { at_ms: 2, due_at_ms: Some(1), ..notification(NotificationKind::Dates) };
-        assert_eq!(summarize(&past_due), "dates changed");
-        assert_eq!(
-            summarize(&Notification { count: 12, ..notification(NotificationKind::Grading) }),
-            "you grade 12 students"
-        );
-        assert_eq!(summarize(&notification(NotificationKind::Material)), "new material");
+        let of = |kind: NotificationKind| Notification { kind: kind.into(), count: 1, ..Default::default() };
+        let grade = Notification { score: Some(8 * POINT), points_possible: 10 * POINT, ..of(NotificationKind::Grade) };
+        for (notification, summary) in [
+            (grade, "graded 8 / 10"),
+            (of(NotificationKind::Message), "1 new message"),
+            (Notification { accepted: true, ..of(NotificationKind::Extension) }, "late work granted"),
+            (of(NotificationKind::Dates), "dates changed"),
+            (Notification { at_ms: 2, due_at_ms: Some(1), ..of(NotificationKind::Dates) }, "dates changed"),
+            (Notification { count: 12, ..of(NotificationKind::Grading) }, "you grade 12 students"),
+            (of(NotificationKind::Material), "new material"),
+        ] {
+            assert_eq!(summarize(&notification), summary);
+        }
     }
 }
