@@ -150,34 +150,15 @@ impl<W: Write> Painter<W> {
 
 #[cfg(test)]
 mod tests {
-    use std::cell::RefCell;
-    use std::rc::Rc;
-
     use ratatui::style::Style;
 
     use super::*;
 
-    #[derive(Clone, Default)]
-    struct CapturedOutput(Rc<RefCell<Vec<u8>>>);
-
-    impl Write for CapturedOutput {
-        fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-            self.0.borrow_mut().extend_from_slice(bytes);
-            Ok(bytes.len())
-        }
-
-        fn flush(&mut self) -> io::Result<()> {
-            Ok(())
-        }
+    fn take_output(painter: &mut Painter<Vec<u8>>) -> String {
+        String::from_utf8(std::mem::take(&mut painter.output.writer)).unwrap()
     }
 
-    impl CapturedOutput {
-        fn take(&self) -> String {
-            String::from_utf8(std::mem::take(&mut *self.0.borrow_mut())).unwrap()
-        }
-    }
-
-    fn draw(painter: &mut Painter<CapturedOutput>, text: &str, cursor: Option<Position>) -> bool {
+    fn draw(painter: &mut Painter<Vec<u8>>, text: &str, cursor: Option<Position>) -> bool {
         painter
             .frame((20, 2), |buf| {
                 buf.set_string(0, 0, text, Style::default());
@@ -188,67 +169,62 @@ mod tests {
 
     #[test]
     fn nothing_is_written_for_an_unchanged_frame() {
-        let written = CapturedOutput::default();
-        let mut painter = Painter::new(written.clone());
+        let mut painter = Painter::new(Vec::<u8>::new());
         assert!(draw(&mut painter, "hello", None));
-        assert!(written.take().contains("hello"));
+        assert!(take_output(&mut painter).contains("hello"));
         assert!(!draw(&mut painter, "hello", None));
-        assert_eq!(written.take(), "");
+        assert_eq!(take_output(&mut painter), "");
     }
 
     #[test]
     fn only_changed_cells_are_written() {
-        let written = CapturedOutput::default();
-        let mut painter = Painter::new(written.clone());
+        let mut painter = Painter::new(Vec::<u8>::new());
         draw(&mut painter, "hello", Some(Position::new(5, 0)));
-        written.take();
+        take_output(&mut painter);
         assert!(draw(&mut painter, "hello!", Some(Position::new(6, 0))));
-        let bytes = written.take();
+        let bytes = take_output(&mut painter);
         assert!(bytes.contains('!') && !bytes.contains("hello") && bytes.len() < 80, "{bytes:?}");
     }
 
     #[test]
     fn cursor_is_updated_even_when_cells_are_unchanged() {
-        let written = CapturedOutput::default();
-        let mut painter = Painter::new(written.clone());
+        let mut painter = Painter::new(Vec::<u8>::new());
         draw(&mut painter, "hello", Some(Position::new(5, 0)));
-        written.take();
+        take_output(&mut painter);
         assert!(draw(&mut painter, "hello", Some(Position::new(4, 0))));
-        assert!(written.take().contains("\u{1b}[1;5H"));
+        assert!(take_output(&mut painter).contains("\u{1b}[1;5H"));
         assert!(draw(&mut painter, "hello", None));
-        assert!(written.take().contains("\u{1b}[?25l"));
+        assert!(take_output(&mut painter).contains("\u{1b}[?25l"));
     }
 
     #[test]
     fn redraws_fully_after_invalidate_or_resize() {
-        let written = CapturedOutput::default();
-        let mut painter = Painter::new(written.clone());
+        let mut painter = Painter::new(Vec::<u8>::new());
         draw(&mut painter, "hello", None);
-        written.take();
+        take_output(&mut painter);
         painter.invalidate();
         assert!(draw(&mut painter, "hello", None));
-        assert!(written.take().contains("hello"));
+        assert!(take_output(&mut painter).contains("hello"));
         painter
             .frame((30, 3), |buf| {
                 buf.set_string(0, 0, "hello", Style::default());
                 None
             })
             .unwrap();
-        assert!(written.take().contains("hello"));
+        assert!(take_output(&mut painter).contains("hello"));
     }
 
     #[test]
     fn replayed_output_repeats_modes_and_whole_screen() {
         for (is_replayed, expected) in [(false, 1), (true, 6)] {
-            let written = CapturedOutput::default();
-            let mut painter = Painter::new(written.clone()).restoring("modes".into(), is_replayed);
+            let mut painter = Painter::new(Vec::<u8>::new()).restoring("modes".into(), is_replayed);
             for number in 0..1_100 {
                 let text = format!("hello {number}");
                 assert!(draw(&mut painter, &text, None));
                 assert!(!draw(&mut painter, &text, None), "an idle app writes nothing");
             }
 
-            let output = written.take();
+            let output = take_output(&mut painter);
             assert_eq!([output.matches("modes").count(), output.matches("hello").count()], [expected; 2]);
         }
     }

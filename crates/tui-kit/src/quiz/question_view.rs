@@ -217,24 +217,30 @@ mod tests {
     use crate::testkit::render;
     use crate::theme::ThemeName;
 
+    fn unanswered<'a>(question: &'a v1::Question, instruction: &str) -> QuestionView<'a> {
+        QuestionView {
+            title: "Question 1".into(),
+            question,
+            answer: None,
+            cursor: 0,
+            instruction: instruction.into(),
+            input: None,
+            result: None,
+            backticks: Backticks::Shown,
+        }
+    }
+
+    fn render_question(view: &QuestionView<'_>, width: u16, height: u16) -> String {
+        let ctx = RenderContext::new(ThemeName::Mono, false);
+        render(width, height, &ctx, |area, canvas| view.view(&QuestionScroll::default(), area, canvas))
+    }
+
     #[test]
     fn warns_about_non_numeric_answer_while_typing() {
         let question = v1::Question { kind: ItemKind::Numeric.into(), ..Default::default() };
         let shown = |typed: &str, height| {
             let line = LineInput::new(typed);
-            let question_view = QuestionView {
-                title: "Question 1".into(),
-                question: &question,
-                answer: None,
-                cursor: 0,
-                instruction: "type a number".into(),
-                input: Some(&line),
-                result: None,
-                backticks: Backticks::Shown,
-            };
-            render(60, height, &RenderContext::new(ThemeName::Mono, false), |area, canvas| {
-                question_view.view(&QuestionScroll::default(), area, canvas);
-            })
+            render_question(&QuestionView { input: Some(&line), ..unanswered(&question, "type a number") }, 60, height)
         };
         for height in [2, 12] {
             assert!(shown("1/3", height).contains("This is not a number"), "{}", shown("1/3", height));
@@ -261,18 +267,7 @@ mod tests {
     fn code_in_an_option_keeps_its_indentation() {
         let options = vec!["```\nfor x in y:\n    print(x)\n```".into()];
         let question = v1::Question { kind: ItemKind::Choice.into(), options, ..Default::default() };
-        let question_view = QuestionView {
-            title: "Question 1".into(),
-            question: &question,
-            answer: None,
-            cursor: 0,
-            instruction: "choose one".into(),
-            input: None,
-            result: None,
-            backticks: Backticks::Shown,
-        };
-        let ctx = RenderContext::new(ThemeName::Mono, false);
-        let shown = render(40, 12, &ctx, |area, canvas| question_view.view(&QuestionScroll::default(), area, canvas));
+        let shown = render_question(&unanswered(&question, "choose one"), 40, 12);
         let column_of =
             |needle: &str| shown.lines().find_map(|column_of| Some(text::width(&column_of[..column_of.find(needle)?])));
         assert_eq!(column_of("for x").map(|at| at + 4), column_of("print(x)"), "{shown}");
@@ -284,19 +279,7 @@ mod tests {
         let prompt = "How often does it run?".to_owned();
         let question = v1::Question { kind: ItemKind::Choice.into(), prompt, options, ..Default::default() };
         let shown = |cursor, result| {
-            let question_view = QuestionView {
-                title: "Question 1".into(),
-                question: &question,
-                answer: None,
-                cursor,
-                instruction: "choose one".into(),
-                input: None,
-                result,
-                backticks: Backticks::Shown,
-            };
-            render(40, 3, &RenderContext::new(ThemeName::Mono, false), |area, canvas| {
-                question_view.view(&QuestionScroll::default(), area, canvas);
-            })
+            render_question(&QuestionView { cursor, result, ..unanswered(&question, "choose one") }, 40, 3)
         };
         assert!(shown(0, None).contains("How often") && shown(0, None).contains("never"));
         assert!(shown(1, None).contains("twice") && !shown(1, None).contains("How often"));

@@ -456,22 +456,14 @@ fn format_size(count: usize) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::chord::Chord;
     use crate::render_context::RenderContext;
     use crate::testkit::render;
     use crate::theme::ThemeName;
-
-    fn press(editor: &mut Editor, keys: &str) -> Outcome {
-        keys.split(' ').map(|key| editor.key(key.parse::<Chord>().unwrap().event())).last().unwrap()
-    }
+    use crate::widgets::testing::{mouse, press};
 
     fn render_editor(editor: &Editor, width: u16, height: u16) -> String {
         let ctx = RenderContext::new(ThemeName::Dark, false);
         render(width, height, &ctx, |area, canvas| editor.view(area, canvas, true))
-    }
-
-    fn mouse(kind: MouseEventKind, column: u16, row: u16) -> MouseEvent {
-        MouseEvent { kind, column, row, modifiers: KeyModifiers::NONE }
     }
 
     #[test]
@@ -613,7 +605,7 @@ mod tests {
             let mut editor = Editor::new(before);
             editor.replace("mine");
             assert_eq!(editor.text(), "mine");
-            editor.key("!".parse::<Chord>().unwrap().event());
+            press(&mut editor, "!");
             assert!(editor.act(&UNDO));
             assert_eq!(editor.text(), "mine");
             assert!(editor.act(&UNDO));

@@ -202,13 +202,7 @@ fn tail(text: &str, width: usize) -> &str {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::chord::Chord;
-
-    fn press(line: &mut LineInput, keys: &str) {
-        for key in keys.split(' ') {
-            line.key(key.parse::<Chord>().unwrap().event());
-        }
-    }
+    use crate::widgets::testing::press;
 
     #[test]
     fn editing_works_on_graphemes_and_words() {

@@ -22,6 +22,8 @@ pub(crate) mod reading;
 pub mod scroll;
 pub mod series;
 pub mod table;
+#[cfg(test)]
+mod testing;
 pub mod timeline;
 pub(crate) mod undo;
 

@@ -321,10 +321,10 @@ impl Part for Reader {
 mod tests {
     use super::*;
     use crate::action::{BACK, BOTTOM, DOWN, FIND, NEXT_MATCH, PAGE_DOWN, PAGE_UP, PREVIOUS_MATCH, TOP, UP};
-    use crate::chord::Chord;
     use crate::render_context::RenderContext;
     use crate::testkit::{draw, render};
     use crate::theme::ThemeName;
+    use crate::widgets::testing::press;
 
     fn page(number: u32, text: &str) -> Page {
         Page { number, text: text.into(), scanned: false }
@@ -350,12 +350,6 @@ mod tests {
 
     fn render_reader(reader: &Reader, width: u16, height: u16) -> String {
         render_with(reader, width, height, &RenderContext::new(ThemeName::Dark, false))
-    }
-
-    fn press(reader: &mut Reader, keys: &str) {
-        for key in keys.split(' ') {
-            reader.key(key.parse::<Chord>().unwrap().event());
-        }
     }
 
     fn find(reader: &mut Reader, query: &str) {
@@ -557,8 +551,8 @@ mod tests {
                     5 => reader.mark_requested(number..number + 2),
                     6 => reader.mark_failed(number..number + 2, &Failure::local("gone")),
                     7 => reader.paste("LINE i"),
-                    8 => press(&mut reader, "backspace"),
-                    9 => press(&mut reader, "enter"),
+                    8 => drop(press(&mut reader, "backspace")),
+                    9 => drop(press(&mut reader, "enter")),
                     other => {
                         let actions = [DOWN, UP, PAGE_DOWN, PAGE_UP, BOTTOM, FIND, NEXT_MATCH, PREVIOUS_MATCH];
                         reader.act(&actions[other - 10]);

@@ -1,7 +1,7 @@
 use super::*;
-use crate::chord::Chord;
 use crate::testkit::{draw, render};
 use crate::theme::ThemeName;
+use crate::widgets::testing::press;
 
 fn entry(dir: &str, name: &str, size: Option<u64>) -> Entry {
     Entry { name: name.into(), path: Path::new(dir).join(name), is_dir: size.is_none(), size: size.unwrap_or(0) }
@@ -42,11 +42,6 @@ fn at_home() -> FilePicker {
     let mut picker = FilePicker::new("/home/ada", "/home/ada");
     settle(&mut picker);
     picker
-}
-
-fn press(picker: &mut FilePicker, keys: &str) -> Outcome {
-    let outcomes = keys.split(' ').map(|key| picker.key(key.parse::<Chord>().unwrap().event()));
-    outcomes.last().unwrap_or(Outcome::Ignored)
 }
 
 fn type_path(picker: &mut FilePicker, path: &str, keys: &str) -> Outcome {

@@ -1,10 +1,8 @@
-use crossterm::event::KeyModifiers;
-
 use super::*;
 use crate::action::SEND;
-use crate::chord::Chord;
 use crate::testkit::render;
 use crate::theme::ThemeName;
+use crate::widgets::testing::{mouse, press};
 
 /// 24 November 2026, 22:00 UTC.
 const NOW: i64 = 1_795_557_600_000;
@@ -28,10 +26,6 @@ fn form() -> Form {
     ]);
     form.is_unfolded = true;
     form
-}
-
-fn press(form: &mut Form, keys: &str) -> Outcome {
-    keys.split(' ').map(|key| form.key(key.parse::<Chord>().unwrap().event())).last().unwrap()
 }
 
 fn render_form(form: &Form, width: u16, height: u16) -> String {
@@ -178,8 +172,7 @@ fn clicking_focuses_a_field_and_selects_an_option() {
     render_form(&form, 80, 40);
     let click = |form: &mut Form, name: &str, column: u16| {
         let drawn = form.field(name).input_area.get();
-        let kind = MouseEventKind::Down(MouseButton::Left);
-        form.mouse(MouseEvent { kind, column: drawn.x + column, row: drawn.y, modifiers: KeyModifiers::NONE })
+        form.mouse(mouse(MouseEventKind::Down(MouseButton::Left), drawn.x + column, drawn.y))
     };
     assert_eq!(click(&mut form, "kind", 14), Outcome::Changed);
     assert_eq!((form.focused(), form.choice("kind")), ("kind", "files"));
@@ -240,8 +233,7 @@ proptest::proptest! {
                     17 => drop(form.set_error("points", "Too many of them, says the server, at some length.")),
                     _ => {
                         for kind in [MouseEventKind::Down(MouseButton::Left), MouseEventKind::ScrollDown] {
-                            let modifiers = KeyModifiers::NONE;
-                            form.mouse(MouseEvent { kind, column: width / 2, row: height / 2, modifiers });
+                            form.mouse(mouse(kind, width / 2, height / 2));
                         }
                     }
                 },
@@ -266,9 +258,7 @@ fn typing_replaces_an_untouched_value() {
     {
         let mut form = form();
         form.focus("points");
-        for key in keys.split(' ') {
-            form.key(key.parse::<Chord>().unwrap().event());
-        }
+        press(&mut form, keys);
         assert_eq!(form.text("points"), expected, "{keys}");
     }
 }

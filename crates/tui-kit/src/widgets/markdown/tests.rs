@@ -4,7 +4,6 @@ use ratatui::style::Color;
 
 use super::*;
 use crate::action::{BACK, BOTTOM, DOWN, FIND, NEXT_MATCH, PAGE_DOWN, PAGE_UP, PREVIOUS_MATCH, TOP, UP};
-use crate::chord::Chord;
 use crate::graphics::Graphics;
 use crate::render_context::Canvas;
 use crate::testkit::{draw, render};
@@ -12,6 +11,7 @@ use crate::theme::ThemeName;
 use crate::widgets::Part as _;
 use crate::widgets::picture::Framing;
 use crate::widgets::picture::tests::flag;
+use crate::widgets::testing::press;
 
 const SAMPLE: &str = "\
 # Consensus
@@ -62,12 +62,6 @@ fn text_lines(markdown: &str, width: u16, plain: bool) -> Vec<String> {
 
 fn render_view(view: &MarkdownView, width: u16, height: u16, ctx: &RenderContext) -> String {
     render(width, height, ctx, |area, canvas| view.view(area, canvas, true))
-}
-
-fn press(view: &mut MarkdownView, keys: &str) {
-    for key in keys.split(' ') {
-        view.key(key.parse::<Chord>().unwrap().event());
-    }
 }
 
 #[test]
@@ -219,8 +213,8 @@ proptest::proptest! {
         for (at, step) in steps.into_iter().enumerate() {
             match step {
                 0 => view.paste("an"),
-                1 => press(&mut view, "backspace"),
-                2 => press(&mut view, "enter"),
+                1 => drop(press(&mut view, "backspace")),
+                2 => drop(press(&mut view, "enter")),
                 3 => view.set(if at % 2 == 0 { "" } else { SAMPLE }),
                 other => {
                     let actions = [DOWN, UP, PAGE_DOWN, PAGE_UP, BOTTOM, TOP, FIND, NEXT_MATCH, PREVIOUS_MATCH];

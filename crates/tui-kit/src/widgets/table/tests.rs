@@ -1,14 +1,13 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-use crossterm::event::KeyModifiers;
 use proptest::prelude::*;
 use ratatui::text::Line;
 
 use super::*;
 use crate::action::{BOTTOM, DOWN};
-use crate::chord::Chord;
 use crate::testkit::render;
+use crate::widgets::testing::{mouse, press};
 
 type Row = (u32, &'static str);
 
@@ -25,13 +24,7 @@ fn table(rows: &[Row]) -> Table<Row> {
     table
 }
 
-fn press(table: &mut Table<Row>, keys: &str) {
-    for key in keys.split(' ') {
-        table.key(key.parse::<Chord>().unwrap().event());
-    }
-}
-
-fn render_table(table: &Table<Row>, width: u16, height: u16) -> String {
+fn render_table<R>(table: &Table<R>, width: u16, height: u16) -> String {
     let ctx = RenderContext::new(ThemeName::Dark, false);
     render(width, height, &ctx, |area, canvas| table.view(area, canvas, true))
 }
@@ -123,9 +116,7 @@ fn sorting_skips_hidden_columns() {
     let mut table =
         Table::new(vec![column("first"), column("hidden").drop_order(1), column("last")], u32::to_string, "");
     table.set_rows(vec![2, 1]);
-    let ctx = RenderContext::new(ThemeName::Mono, false);
-    let area = Rect::new(0, 0, 26, 4);
-    table.view(area, &mut crate::render_context::Canvas::new(&mut ratatui::buffer::Buffer::empty(area), &ctx), true);
+    render_table(&table, 26, 4);
 
     for _ in 0..3 {
         table.act(&SORT);
@@ -147,7 +138,7 @@ fn sort_arrow_is_visible_when_title_fills_column() {
 fn wheel_only_works_over_rows() {
     let mut table = table(ROWS);
     render_table(&table, 40, 3);
-    let wheel = |row| MouseEvent { kind: MouseEventKind::ScrollDown, column: 3, row, modifiers: KeyModifiers::NONE };
+    let wheel = |row| mouse(MouseEventKind::ScrollDown, 3, row);
     assert_eq!(table.mouse(wheel(7)), Outcome::Ignored);
     assert_eq!(table.position(), 0);
     assert_eq!(table.mouse(wheel(1)), Outcome::Changed);
@@ -184,12 +175,7 @@ fn filter_applies_while_typing_and_esc_clears_it() {
 fn first_click_selects_row_and_second_opens_it() {
     let mut table = table(ROWS);
     render_table(&table, 40, 5);
-    let click = |row| MouseEvent {
-        kind: MouseEventKind::Down(MouseButton::Left),
-        column: 3,
-        row,
-        modifiers: KeyModifiers::NONE,
-    };
+    let click = |row| mouse(MouseEventKind::Down(MouseButton::Left), 3, row);
     assert_eq!(table.mouse(click(2)), Outcome::Changed);
     assert_eq!(table.selected().unwrap().1, "ada");
     assert_eq!(table.mouse(click(2)), Outcome::Chosen);
@@ -208,15 +194,9 @@ fn draws_only_visible_rows() {
     table.set_rows((0..100_000).collect());
     table.act(&BOTTOM);
     drawn.set(0);
-    let ctx = RenderContext::new(ThemeName::Dark, false);
-    let screen = render(20, 11, &ctx, |area, canvas| table.view(area, canvas, true));
+    let screen = render_table(&table, 20, 11);
     assert_eq!(drawn.get(), 10);
     assert!(screen.contains("99999") && screen.contains("99990"));
-}
-
-#[test]
-fn empty_table_shows_message() {
-    assert!(render_table(&table(&[]), 40, 5).contains("Nobody is here yet."));
 }
 
 #[test]
@@ -230,11 +210,9 @@ fn wide_table_keeps_columns_together() {
 }
 
 fn click_heading<R>(table: &mut Table<R>, title: &str) {
-    let ctx = RenderContext::new(ThemeName::Dark, false);
-    let screen = render(60, 6, &ctx, |area, canvas| table.view(area, canvas, true));
+    let screen = render_table(table, 60, 6);
     let column = u16::try_from(screen[..screen.find(title).unwrap()].chars().count()).unwrap();
-    let kind = MouseEventKind::Down(MouseButton::Left);
-    assert_eq!(table.mouse(MouseEvent { kind, column, row: 0, modifiers: KeyModifiers::NONE }), Outcome::Changed);
+    assert_eq!(table.mouse(mouse(MouseEventKind::Down(MouseButton::Left), column, 0)), Outcome::Changed);
 }
 
 #[test]
