@@ -109,7 +109,7 @@ enum Boundary {
     Paragraph,
 }
 
-fn split_section(section: &Section) -> Vec<Vec<Part>> {
+pub(crate) fn split_section(section: &Section) -> Vec<Vec<Part>> {
     let mut words = split_words(&section.pages);
     mark_blocks(&section.pages, &mut words);
 

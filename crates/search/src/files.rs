@@ -133,11 +133,6 @@ impl IndexStorage {
         verify_checksums(&self.index)
     }
 
-    /// Closes the index. Once this returns, no thread writes to the index directory.
-    pub fn close(self) -> Result<(), SearchError> {
-        self.release_writer()
-    }
-
     /// Returns the size of the index on disk, in bytes.
     pub fn bytes(&self) -> u64 {
         let files = self.directory.as_ref().and_then(|directory| fs::read_dir(directory).ok());

@@ -238,10 +238,8 @@ impl Search<'_> {
         for (field, boost) in self.weighted_fields() {
             // The surrounding text is indexed without positions.
             if field != self.fields.around || !wording.is_phrase() {
-                clauses.push((
-                    Occur::Should,
-                    Box::new(BoostQuery::new(wording_query(field, wording), boost * weight / length)),
-                ));
+                let query = BoostQuery::new(wording_query(field, wording), boost * weight / length);
+                clauses.push((Occur::Should, Box::new(query)));
             }
         }
     }

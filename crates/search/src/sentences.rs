@@ -8,19 +8,13 @@ pub fn sentences(text: &str) -> Vec<&str> {
     for (at, c) in text.char_indices() {
         let end = at + c.len_utf8();
         if ends_sentence(text, at, c) {
-            push_trimmed(&mut found, &text[start..end]);
+            found.push(text[start..end].trim());
             start = end;
         }
     }
-    push_trimmed(&mut found, &text[start..]);
+    found.push(text[start..].trim());
+    found.retain(|sentence| !sentence.is_empty());
     found
-}
-
-fn push_trimmed<'a>(found: &mut Vec<&'a str>, sentence: &'a str) {
-    let sentence = sentence.trim();
-    if !sentence.is_empty() {
-        found.push(sentence);
-    }
 }
 
 /// Returns true if a paragraph is code: it starts with a fence or a prompt, or has `=` or `(` but no sentence.

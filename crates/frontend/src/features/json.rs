@@ -277,7 +277,7 @@ pub fn submission(submission: &v1::Submission) -> Value {
 /// Converts a comment on one line of a submission to JSON.
 pub fn line_comment(comment: &v1::LineComment) -> Value {
     json!({
-        "id": comment.comment_id, "file_id": if comment.file_id.is_empty() { Value::Null } else { comment.file_id.clone().into() },
+        "id": comment.comment_id, "file_id": string_or_null(&comment.file_id),
         "cell": (comment.cell > 0).then_some(comment.cell), "line": comment.line, "text": comment.text, "author": person(comment.author.as_ref()), "written_at": rfc3339(comment.written_at_ms),
     })
 }
@@ -358,7 +358,7 @@ pub fn percent(hundredths: Option<i64>) -> Value {
 }
 
 /// Converts a string to JSON, or to `null` if it is empty.
-fn string_or_null(name: &str) -> Value {
+pub(super) fn string_or_null(name: &str) -> Value {
     if name.is_empty() { Value::Null } else { name.into() }
 }
 
@@ -438,7 +438,7 @@ pub fn extension(extension: &v1::Override) -> Value {
     };
     json!({
         "assignment": extension.assignment_slug, "student": person(extension.student.as_ref()),
-        "section": if extension.section.is_empty() { Value::Null } else { extension.section.clone().into() },
+        "section": string_or_null(&extension.section),
         "unlock_at": date(settings.unlock), "due_at": date(settings.due), "lock_at": date(settings.lock),
         "extra_attempts": settings.extra_attempts, "extra_seconds": settings.extra_seconds, "excused": settings.excused,
         "admitted": settings.admitted,

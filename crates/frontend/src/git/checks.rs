@@ -4,7 +4,8 @@ use std::time::{Duration, Instant};
 
 use lectern_proto::v1::{self, CheckState, TestResult};
 
-use crate::features::checks::check::advice;
+use crate::features::checks::check::{self, advice};
+use crate::session::args::AssignmentRef;
 use crate::session::{OptionalRead as _, Session, output};
 use crate::text;
 
@@ -23,14 +24,9 @@ const MAX_NAMED_PASSES: usize = 10;
 /// failed read is only a warning, because the work has been submitted.
 pub async fn wait_for_results(submission: &v1::Submission, session: &Session) -> Option<String> {
     let (started, mut printed_progress) = (Instant::now(), false);
+    let assignment = AssignmentRef::new(&submission.course_slug, &submission.assignment_slug);
     loop {
-        let request = v1::GetCheckRequest {
-            course: submission.course_slug.clone(),
-            assignment: submission.assignment_slug.clone(),
-            user: String::new(),
-            attempt: submission.attempt,
-        };
-        let check = session.call(request).await.or_warn("the test results")?.check?;
+        let check = check::get(&assignment, "", submission.attempt, session).await.or_warn("the test results")??;
         let is_done = check.shown_at_ms.is_some() || matches!(check.state(), CheckState::Checked | CheckState::Failed);
         if is_done || started.elapsed() >= RESULTS_TIMEOUT {
             return Some(describe(&check));

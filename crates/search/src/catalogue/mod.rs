@@ -30,7 +30,7 @@ use tantivy::{DocAddress, IndexWriter, Searcher, TantivyDocument, Term};
 use crate::chunk;
 use crate::error::SearchError;
 use crate::files::IndexStorage;
-use crate::material::{Audience, Material, Page, Section};
+use crate::material::{Page, Section};
 
 pub use find::{Hit, Hits, Part, SearchScope};
 use schema::Fields;
@@ -213,7 +213,7 @@ impl Catalogue {
 
     /// Closes the index. When this returns, nothing writes to its directory any more.
     pub fn close(self) -> Result<(), SearchError> {
-        self.files.close()
+        self.files.release_writer()
     }
 
     /// Returns the number of indexed passages. Each item's title counts as one passage.
@@ -235,14 +235,11 @@ fn documents_with_term(searcher: &Searcher, term: Term) -> tantivy::Result<HashS
 /// Splits pages into small pieces, so that a search only matches words that are close together. A piece never spans two
 /// pages.
 fn split_pages(pages: Vec<Page>) -> Vec<Page> {
-    let sections = pages.into_iter().map(|page| Section { title: String::new(), pages: vec![page] }).collect();
-    let audience = Audience::Staff;
-    let (course, id, title) = (String::new(), String::new(), String::new());
+    let sections = pages.into_iter().map(|page| Section { title: String::new(), pages: vec![page] });
     let mut pieces = Vec::new();
-    for part in chunk::chunks(&Material { course, id, title, audience, sections }).into_iter().flat_map(|it| it.parts) {
-        pieces.extend(
-            split_by_size(&part.text).into_iter().map(|text| Page { number: part.page, text: text.to_owned() }),
-        );
+    for part in sections.flat_map(|section| chunk::split_section(&section)).flatten() {
+        let texts = split_by_size(&part.text).into_iter();
+        pieces.extend(texts.map(|text| Page { number: part.page, text: text.to_owned() }));
     }
     pieces
 }

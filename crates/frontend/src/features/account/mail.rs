@@ -4,6 +4,7 @@ use clap::{Subcommand, ValueEnum};
 use lectern_proto::v1::{self, MailKind, MailSettings};
 use serde_json::{Value, json};
 
+use crate::features::json;
 use crate::session::{Result, Session};
 
 /// Subcommands for mail settings.
@@ -90,8 +91,10 @@ fn is_on(settings: &MailSettings, kind: MailKind) -> bool {
 fn to_json(settings: &MailSettings) -> Value {
     let kinds: serde_json::Map<String, Value> =
         kinds().map(|(kind, name, _)| (name, is_on(settings, kind).into())).collect();
-    let or_null = |text: &str| if text.is_empty() { Value::Null } else { text.into() };
-    json!({"address": or_null(&settings.address), "kinds": kinds, "sending": settings.sending, "refusal": or_null(&settings.refusal)})
+    json!({
+        "address": json::string_or_null(&settings.address), "kinds": kinds, "sending": settings.sending,
+        "refusal": json::string_or_null(&settings.refusal),
+    })
 }
 
 fn format_settings(settings: &MailSettings) -> String {

@@ -20,7 +20,7 @@ pub enum SharedCommand {
     /// Save a connection: `lectern://HOST[:PORT][#sha256:FINGERPRINT]`
     Connect {
         /// The server's address.
-        address: ClusterAddressArg,
+        address: ClusterAddress,
     },
     /// Sign in, and stay signed in for the next commands.
     SignIn(SignInArgs),
@@ -50,9 +50,6 @@ impl SharedCommand {
         matches!(self, Self::Connect { .. })
     }
 }
-
-/// The argument of `connect`.
-pub type ClusterAddressArg = ClusterAddress;
 
 /// The arguments for signing in.
 #[derive(Args, Debug)]
@@ -224,12 +221,8 @@ async fn who_am_i(session: &Session) -> Result<()> {
         "token_expires_at": crate::text::format::rfc3339(me.token_expires_at_ms), "now": crate::text::format::rfc3339(me.now_ms),
     });
     session.show(value, || {
-        format!(
-            "{} ({}), signed in until {}",
-            text::clean(&user.name),
-            user.username,
-            text::time(me.token_expires_at_ms)
-        )
+        let until = text::time(me.token_expires_at_ms);
+        format!("{} ({}), signed in until {until}", text::clean(&user.name), user.username)
     })
 }
 
@@ -244,12 +237,10 @@ async fn time_zone(zone: Option<String>, session: &Session) -> Result<()> {
             user
         }
     };
+    let now = text::time(text::now_ms());
     session.show(json!({"time_zone": user.time_zone}), || match &*user.time_zone {
-        "" => format!(
-            "Your account has no time zone, so this machine's is used. It is {} now.",
-            text::time(text::now_ms())
-        ),
-        zone => format!("Times are in {zone}. It is {} there now.", text::time(text::now_ms())),
+        "" => format!("Your account has no time zone, so this machine's is used. It is {now} now."),
+        zone => format!("Times are in {zone}. It is {now} there now."),
     })
 }
 
@@ -301,11 +292,8 @@ async fn create_token(name: String, lifetime_days: u32, session: &Session) -> Re
     value["revoked"] = revoked.clone().into();
     session.show(value, || {
         let until = text::time(info.expires_at_ms);
-        format!(
-            "{}\nSave it now: it is shown only once. It expires on {until}.{}",
-            response.token,
-            revoked_note(&revoked)
-        )
+        let note = revoked_note(&revoked);
+        format!("{}\nSave it now: it is shown only once. It expires on {until}.{note}", response.token)
     })
 }
 

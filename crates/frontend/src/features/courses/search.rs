@@ -97,10 +97,9 @@ fn describe(hit: &v1::SearchHit) -> String {
 }
 
 fn hit_json(hit: &v1::SearchHit) -> Value {
-    let or_null = |text: &str| if text.is_empty() { Value::Null } else { text.into() };
     json!({
-        "kind": kind(hit), "course": hit.course_slug, "title": hit.title, "id": or_null(&hit.id),
-        "slug": or_null(&hit.slug), "thread": (hit.thread_number > 0).then_some(hit.thread_number),
+        "kind": kind(hit), "course": hit.course_slug, "title": hit.title, "id": json::string_or_null(&hit.id),
+        "slug": json::string_or_null(&hit.slug), "thread": (hit.thread_number > 0).then_some(hit.thread_number),
         "page": (hit.page > 0).then_some(hit.page),
         "excerpt": hit.excerpt.iter().map(|part| json!({"text": part.text, "found": part.found})).collect::<Vec<_>>(),
     })

@@ -8,7 +8,7 @@ use crate::features::checks::check;
 use crate::features::courses::section::SectionArg;
 use crate::features::courses::team;
 use crate::features::coursework::{offline, submission, timed};
-use crate::features::deadlines::{earn_back, late_rule};
+use crate::features::deadlines::{earn_back, extension_request, late_rule};
 use crate::features::grading::rubric;
 use crate::features::json;
 use crate::features::messages::tutor;
@@ -256,6 +256,7 @@ fn summary_lines(assignment: &v1::Assignment, group: &str, now_ms: i64) -> Vec<S
     let date = |date: Option<i64>| date.map(|at| format!("{} ({})", text::time(at), text::relative_time(at, now_ms)));
     let late = late_rule::describe_for_student(assignment);
     let terms = assignment.late_terms.as_ref();
+    let extendable = if settings.time_limit_seconds == 0 { terms } else { None };
     let non_empty = |text: String| Some(text).filter(|text| !text.is_empty());
     let hidden_note =
         if assignment.names_hidden { ": you see numbers instead until all grades are posted" } else { "" };
@@ -277,16 +278,8 @@ fn summary_lines(assignment: &v1::Assignment, group: &str, now_ms: i64) -> Vec<S
         ("Needs", non_empty(crate::features::grading::course_grade::one_line(&settings.prerequisite))),
         ("You are", assignment.admission.as_ref().map(crate::features::grading::course_grade::admission)),
         ("Retake", late_rule::retake_notice(assignment)),
-        (
-            "Extend",
-            terms
-                .filter(|_| settings.time_limit_seconds == 0)
-                .and_then(|terms| late_rule::describe_extensions(terms.rule.as_ref()?)),
-        ),
-        (
-            "Request",
-            terms.and_then(|terms| terms.request.as_ref()).map(crate::features::deadlines::extension_request::describe),
-        ),
+        ("Extend", extendable.and_then(|terms| late_rule::describe_extensions(terms.rule.as_ref()?))),
+        ("Request", terms.and_then(|terms| terms.request.as_ref()).map(extension_request::describe)),
         ("Takes", Some(json::submission_types(&settings).join(", "))),
         ("Files", non_empty(settings.allowed_extensions.join(", "))),
         ("Attempts", attempts(assignment, &settings)),

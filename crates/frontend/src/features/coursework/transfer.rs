@@ -171,17 +171,12 @@ pub async fn download_bytes(file: &v1::FileRef, session: &Session) -> Result<Vec
 ///
 /// Call this before producing the output, so that a bad path is found before any work is done.
 pub fn output_destination(path: Option<&Path>, force: ForceArg) -> Result<Option<Destination>> {
-    match path {
-        None => Ok(None),
-        Some(path) if path == Path::new("-") => Ok(None),
-        Some(path) => {
-            let destination = Destination::at(path)?;
-            if destination.exists() && !force.force {
-                return Err(Error::local_file(format!("{} exists; --force replaces it", path.display())));
-            }
-            Ok(Some(destination))
-        }
+    let Some(path) = path.filter(|path| *path != Path::new("-")) else { return Ok(None) };
+    let destination = Destination::at(path)?;
+    if destination.exists() && !force.force {
+        return Err(Error::local_file(format!("{} exists; --force replaces it", path.display())));
     }
+    Ok(Some(destination))
 }
 
 /// Converts a file name from the server into a safe relative path. Saving to that path cannot write outside the target

@@ -14,14 +14,9 @@ use crate::text::table::{cut, keep};
 
 /// Prints the extension requests that the signed-in user may see.
 pub async fn list(scope: &ScopeArg, pending_only: bool, section: &SectionArg, session: &Session) -> Result<()> {
-    let all = session
-        .list(v1::ListTimeRequestsRequest {
-            course: scope.course.clone(),
-            assignment: scope.assignment.clone(),
-            pending_only,
-            ..Default::default()
-        })
-        .await?;
+    let ScopeArg { course, assignment } = scope.clone();
+    let request = v1::ListTimeRequestsRequest { course, assignment, pending_only, ..Default::default() };
+    let all = session.list(request).await?;
     let all = section.filter(&scope.course, all, session).await?;
     session.show(json::list("requests", all.iter().map(to_json).collect()), || {
         let rows = all.iter().map(|it| {

@@ -21,14 +21,9 @@ pub fn state(request: &v1::ExtensionRequest) -> &'static str {
 
 /// Prints the late-work requests that the user may see, for a course or a single assignment.
 pub async fn list(scope: &ScopeArg, pending_only: bool, section: &SectionArg, session: &Session) -> Result<()> {
-    let requests = session
-        .list(v1::ListExtensionRequestsRequest {
-            course: scope.course.clone(),
-            assignment: scope.assignment.clone(),
-            pending_only,
-            ..Default::default()
-        })
-        .await?;
+    let ScopeArg { course, assignment } = scope.clone();
+    let request = v1::ListExtensionRequestsRequest { course, assignment, pending_only, ..Default::default() };
+    let requests = session.list(request).await?;
     let requests = section.filter(&scope.course, requests, session).await?;
     let value = json::list("requests", requests.iter().map(json::extension_request).collect());
     session.show(value, || {

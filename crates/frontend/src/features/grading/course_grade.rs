@@ -139,11 +139,8 @@ pub fn explain(explanation: &v1::ExplainCourseGradeResponse) -> Vec<Line> {
     };
     lines.heading(format!("Final grade: {}{remark}", final_grade(&total)));
     if is_open && (total.current.is_some() || !total.current_level.is_empty()) {
-        lines.push(
-            0,
-            LineKind::Plain,
-            format!("Current grade: {}, from graded work only", both_current_grades(&total)),
-        );
+        let current = both_current_grades(&total);
+        lines.push(0, LineKind::Plain, format!("Current grade: {current}, from graded work only"));
     }
     for caveat in caveats(&total) {
         lines.push(0, LineKind::Plain, caveat);

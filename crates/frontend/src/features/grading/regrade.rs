@@ -65,19 +65,11 @@ pub async fn list(
     section: &SectionArg,
     session: &Session,
 ) -> Result<()> {
-    let (mut threads, mut page_token) = (Vec::new(), String::new());
-    let last_page = loop {
-        let request = v1::ListRegradesRequest { course: course.to_string(), open_only, mine, page_token, page_size: 0 };
-        let mut page = session.call(request).await?;
-        threads.append(&mut page.regrades);
-        if page.next_page_token.is_empty() {
-            break page;
-        }
-        page_token = page.next_page_token;
-    };
-    let threads = section.filter(&course.to_string(), threads, session).await?;
+    let request = v1::ListRegradesRequest { course: course.to_string(), open_only, mine, ..Default::default() };
+    let all = session.all_pages(request).await?;
+    let threads = section.filter(course, all.regrades, session).await?;
     let value = json!({
-        "open": last_page.open, "mine": last_page.mine, "regrades": threads.iter().map(json::thread).collect::<Vec<_>>(),
+        "open": all.open, "mine": all.mine, "regrades": threads.iter().map(json::thread).collect::<Vec<_>>(),
     });
     session.show(value, || {
         let rows = threads.iter().map(|thread| {

@@ -34,11 +34,8 @@ pub fn describe(rubric: &v1::Rubric) -> String {
         for level in &criterion.levels {
             let separator = if level.description.is_empty() { "" } else { ": " };
             let description = text::clean(&level.description);
-            lines.push(format!(
-                "  {:>5}  {}{separator}{description}",
-                level_points(criterion, level),
-                text::clean(&level.title)
-            ));
+            let title = text::clean(&level.title);
+            lines.push(format!("  {:>5}  {title}{separator}{description}", level_points(criterion, level)));
         }
     }
     lines.join("\n")
@@ -144,12 +141,10 @@ pub fn to_markdown(rubric: &v1::Rubric) -> String {
         }
         for level in &criterion.levels {
             let separator = if level.description.is_empty() { "" } else { ": " };
-            let (title, description) =
-                (escape_markdown(&level.title), escape_markdown(&text::clean(&level.description)));
-            lines.push(format!(
-                "- {}  {title}{separator}{description}",
-                escape_markdown(&level_points(criterion, level))
-            ));
+            let points = escape_markdown(&level_points(criterion, level));
+            let title = escape_markdown(&level.title);
+            let description = escape_markdown(&text::clean(&level.description));
+            lines.push(format!("- {points}  {title}{separator}{description}"));
         }
     }
     lines.join("\n")

@@ -165,32 +165,27 @@ pub fn describe_restore(notice: &v1::RestoreNotice, time: impl Fn(i64) -> String
         sentences.push(format!("Check these quizzes, which were open: {}.", notice.quizzes.join(", ")));
     }
     if !notice.deadlines.is_empty() {
-        sentences.push(format!(
-            "These deadlines moved to {}: {}.",
-            time(notice.moved_to_ms),
-            notice.deadlines.join(", ")
-        ));
+        let moved_to = time(notice.moved_to_ms);
+        sentences.push(format!("These deadlines moved to {moved_to}: {}.", notice.deadlines.join(", ")));
     }
     sentences.join(" ")
 }
 
 /// Summarises a notification in a few words, such as `graded 8 / 10`.
 pub fn summarize(notification: &Notification) -> String {
+    let count = |one: &str, many: &str| text::count(notification.count, one, many);
     match notification.kind() {
         NotificationKind::Announcement if !notification.assignment_slug.is_empty() => "correction".into(),
         NotificationKind::Announcement => "announced".into(),
-        NotificationKind::Message => text::count(notification.count, "new message", "new messages"),
+        NotificationKind::Message => count("new message", "new messages"),
         NotificationKind::Grade => {
-            format!(
-                "graded {} / {}",
-                text::points(notification.score.unwrap_or(0)),
-                text::points(notification.points_possible)
-            )
+            let score = text::points(notification.score.unwrap_or(0));
+            format!("graded {score} / {}", text::points(notification.points_possible))
         }
         NotificationKind::Extension if notification.accepted => "late work granted".into(),
         NotificationKind::Extension => "late work declined".into(),
         NotificationKind::TimeRequested => {
-            format!("{} for an extension", text::count(notification.count, "request", "requests"))
+            format!("{} for an extension", count("request", "requests"))
         }
         NotificationKind::TimeDeclined => "extension declined".into(),
         NotificationKind::Dates => match upcoming_due_at_ms(notification) {
@@ -199,7 +194,7 @@ pub fn summarize(notification: &Notification) -> String {
             None if notification.moved_by_outage => "closes later, after an outage".into(),
             None => "dates changed".into(),
         },
-        NotificationKind::Grading => format!("you grade {}", text::count(notification.count, "student", "students")),
+        NotificationKind::Grading => format!("you grade {}", count("student", "students")),
         NotificationKind::Assignment => "new assignment".into(),
         NotificationKind::Reminder => "reminder to submit".into(),
         NotificationKind::Starter => "starter files changed".into(),
@@ -209,20 +204,14 @@ pub fn summarize(notification: &Notification) -> String {
             None => "students' work is deleted soon".into(),
         },
         NotificationKind::CheckFailed => {
-            format!("{} got no score from the tests", text::count(notification.count, "submission", "submissions"))
+            format!("{} got no score from the tests", count("submission", "submissions"))
         }
         NotificationKind::GradesCorrected => {
-            format!(
-                "an upgrade corrected {}; see `gradebook final`",
-                text::count(notification.count, "grade", "grades")
-            )
+            format!("an upgrade corrected {}; see `gradebook final`", count("grade", "grades"))
         }
         NotificationKind::CheckerTotal => "the tests' points don't fit their total; see `test show`".into(),
         NotificationKind::RerunWaits => {
-            format!(
-                "the new tests would lower {}; see `test rerun`",
-                text::count(notification.count, "score", "scores")
-            )
+            format!("the new tests would lower {}; see `test rerun`", count("score", "scores"))
         }
         NotificationKind::Outage => {
             let outage = notification.outage.unwrap_or_default();
@@ -248,12 +237,11 @@ pub fn describe_outage(outage: &v1::Outage) -> String {
 }
 
 fn notification_json(notification: &Notification) -> Value {
-    let or_null = |text: &str| if text.is_empty() { Value::Null } else { text.into() };
     json!({
         "id": notification.id, "kind": json::enum_name(notification.kind().as_str_name(), "NOTIFICATION_KIND"), "course": notification.course_slug,
         "title": notification.title, "at": rfc3339(notification.at_ms), "unread": notification.unread, "count": notification.count,
-        "thread": (notification.thread_number > 0).then_some(notification.thread_number), "announcement": or_null(&notification.announcement_id),
-        "assignment": or_null(&notification.assignment_slug), "material": or_null(&notification.material_slug),
+        "thread": (notification.thread_number > 0).then_some(notification.thread_number), "announcement": json::string_or_null(&notification.announcement_id),
+        "assignment": json::string_or_null(&notification.assignment_slug), "material": json::string_or_null(&notification.material_slug),
         "score": json::score(notification.score), "due_at": json::time(notification.due_at_ms),
         "accepted": (notification.kind() == NotificationKind::Extension).then_some(notification.accepted),
         "moved_by_outage": notification.moved_by_outage,

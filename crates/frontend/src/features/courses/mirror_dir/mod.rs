@@ -233,15 +233,9 @@ impl MirrorDir {
     }
 
     async fn matches_journal(&self, path: &str, destination: &Destination) -> Result<bool> {
-        match self.written.get(path) {
-            Some(recorded) => {
-                let digest = blake3::Hash::from_hex(&recorded.digest).map_or_default(|hash| hash.as_bytes().to_vec());
-                destination
-                    .is_identical_to(&v1::FileRef { size: recorded.size, digest, ..v1::FileRef::default() })
-                    .await
-            }
-            None => Ok(false),
-        }
+        let Some(recorded) = self.written.get(path) else { return Ok(false) };
+        let digest = blake3::Hash::from_hex(&recorded.digest).map_or_default(|hash| hash.as_bytes().to_vec());
+        destination.is_identical_to(&v1::FileRef { size: recorded.size, digest, ..v1::FileRef::default() }).await
     }
 
     /// Removes a file, unless the user changed it. Also removes any parent folders that become empty. Returns `None` if
@@ -404,10 +398,8 @@ pub fn describe(root: &Path, files: &[(String, SyncOutcome)]) -> String {
         .map(|(path, _)| format!("  {}", text::clean(path)))
         .collect();
     if !modified.is_empty() {
-        lines.push(format!(
-            "You changed {}, which Lectern did not overwrite:",
-            text::count(modified.len(), "file", "files")
-        ));
+        let files = text::count(modified.len(), "file", "files");
+        lines.push(format!("You changed {files}, which Lectern did not overwrite:"));
         lines.extend(modified);
     }
     lines.join("\n")
