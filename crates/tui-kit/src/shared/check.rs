@@ -28,9 +28,15 @@ pub fn status(check: &v1::Check, ctx: &RenderContext) -> Span<'static> {
 pub fn tests(check: &v1::Check, width: u16, max_lines: usize, ctx: &RenderContext) -> Vec<Line<'static>> {
     let mut tests: Vec<&v1::TestResult> = check.report.iter().flat_map(|report| &report.tests).collect();
     let total = tests.len();
+    let all_failed = count_failed(&tests);
     let lay_out = |shown: &[&v1::TestResult]| {
         let names = shown.iter().map(|test| Line::from(with_result_mark(&test.name, test.passed, ctx)));
-        let rest = (shown.len() < total).then(|| Line::styled(format!("{} more", total - shown.len()), ctx.theme.dim));
+        let failed = match all_failed - count_failed(shown) {
+            0 => String::new(),
+            count => format!(" ({count} failed)"),
+        };
+        let left_out = total - shown.len();
+        let rest = (left_out > 0).then(|| Line::styled(format!("{left_out} more{failed}"), ctx.theme.dim));
         ctx.facts(names.chain(rest), width)
     };
     let all = lay_out(&tests);
@@ -43,6 +49,10 @@ pub fn tests(check: &v1::Check, width: u16, max_lines: usize, ctx: &RenderContex
         .take_while(|lines| lines.len() <= max_lines)
         .last()
         .unwrap_or_default()
+}
+
+fn count_failed(tests: &[&v1::TestResult]) -> usize {
+    tests.iter().filter(|test| !test.passed).count()
 }
 
 /// Formats the full result, wrapped to `width`. Set `is_staff` for users who may see all tests.

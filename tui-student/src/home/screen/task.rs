@@ -93,7 +93,7 @@ impl Task {
             Some(v1::QuizAttempt { ends_at_ms: Some(end), .. }) => {
                 Span::styled(time_left(*end, ctx.now_ms), theme.warn)
             }
-            _ if self.new_grade && self.item.score.is_some() => {
+            _ if self.new_grade && self.item.score.is_some() && self.item.earn_back_until_ms.is_none() => {
                 let (score, possible) = (self.item.score.unwrap_or_default(), self.item.points_possible);
                 let label = format!("{} {}", labels::format_score(score, possible), ctx.glyphs.unread);
                 Span::styled(label, labels::score_style(score, possible, self.item.test_summary(), ctx))
@@ -233,6 +233,13 @@ mod tests {
         let item = v1::DueItem { submitted: true, score: Some(8 * POINT), ..due(NOW_MS) };
         let task = Task { item, queued: true, ..Task::default() };
         assert_eq!((&*task.status(&ctx).content, task.urgency(NOW_MS)), ("NOT submitted", Urgency::Now));
+    }
+
+    #[test]
+    fn unread_grade_does_not_hide_the_offer_to_resubmit() {
+        let ctx = RenderContext::new(ThemeName::Mono, false);
+        let item = v1::DueItem { score: Some(POINT), earn_back_until_ms: Some(NOW_MS + 1), ..due(NOW_MS - 1) };
+        assert_eq!(Task { item, new_grade: true, ..Task::default() }.status(&ctx).content, "can resubmit");
     }
 
     #[test]

@@ -139,7 +139,7 @@ pub fn describe_rules(quiz: &v1::Quiz, attempts: &[v1::QuizAttempt]) -> Vec<Stri
     if reopened > 0 {
         lines.push("a reopened attempt continues under the next number, whose score replaces the old one".into());
     }
-    lines.push(match (describe_when(quiz.scores()), describe_when(quiz.answers())) {
+    lines.push(match (describe_when(quiz, quiz.scores()), describe_when(quiz, quiz.answers())) {
         (None, None) => "scores and answers are hidden".into(),
         (Some(scores), None) => format!("scores are shown {scores}; answers are hidden"),
         (None, Some(answers)) => format!("scores are hidden; answers are shown {answers}"),
@@ -155,9 +155,10 @@ pub fn describe_rules(quiz: &v1::Quiz, attempts: &[v1::QuizAttempt]) -> Vec<Stri
     lines
 }
 
-fn describe_when(when: v1::ResultsWhen) -> Option<&'static str> {
+fn describe_when(quiz: &v1::Quiz, when: v1::ResultsWhen) -> Option<&'static str> {
     match when_name(when) {
         "after_attempt" => Some("after each attempt"),
+        "after_close" if quiz.lock_at_ms.is_none() => Some("when the course ends"),
         "after_close" => Some("when the quiz closes"),
         _ => None,
     }

@@ -63,6 +63,7 @@ fn visibility_label(thread: &v1::Thread) -> &'static str {
     let is_team_regrade = thread.regrade.as_ref().is_some_and(|regrade| !regrade::team(regrade).is_empty());
     match thread.visibility() {
         v1::ThreadVisibility::Private if is_team_regrade => "only the asker's team and staff see it",
+        v1::ThreadVisibility::Private if thread.from_staff => "only the student and staff see it",
         v1::ThreadVisibility::Private => "only the asker and staff see it",
         _ if thread.awaits_exam_end => "only the asker and staff see it until the exam has closed for everybody",
         _ if thread.anonymous => "the whole course sees it; anonymous to other students",
