@@ -20,7 +20,6 @@ pub(crate) const READ_ONLY_DATABASE_FILES: u8 = 32;
 const MAX_FILES_PER_DATABASE: u64 = 512;
 /// The maximum number of connections from other nodes. Each node uses two or three.
 pub(crate) const PEER_CONNECTIONS: usize = 64;
-/// The maximum number of connections from metrics collectors.
 pub(crate) const COLLECTOR_CONNECTIONS: usize = 8;
 /// The maximum number of rejected connections that a listener keeps open. They stay open so that the callers can be
 /// told why they were rejected.

@@ -17,7 +17,6 @@ const SECONDS: &[f64] =
 /// Histogram buckets for numbers of log entries.
 const ENTRIES: &[f64] = &[1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0, 1_000.0, 5_000.0];
 
-/// How often the size metrics are updated.
 pub(crate) const SIZES_INTERVAL: Duration = Duration::from_secs(5);
 
 /// All metrics that a node exports, apart from the process metrics in [`lectern_base::metrics::OF_PROCESS`].

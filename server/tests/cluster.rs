@@ -124,7 +124,6 @@ impl Cluster {
         self.stop_without_handover(node);
     }
 
-    /// Stops a node without handing over leadership first.
     fn stop_without_handover(&mut self, node: u64) {
         let TestNode { runtime, running } = self.nodes[slot(node)].take().expect("the node runs");
         runtime.block_on(running.shutdown()).unwrap();

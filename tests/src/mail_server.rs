@@ -24,7 +24,6 @@ impl Email {
     }
 }
 
-/// The state that all connections share.
 #[derive(Default)]
 struct Shared {
     emails: Mutex<Vec<Email>>,

@@ -180,7 +180,6 @@ pub fn dumb_terminal(subject: &Subject) {
     terminal.assert_restored();
 }
 
-/// Writes the user's `keys.toml`.
 fn write_keys(subject: &Subject, text: &str) {
     let dir = subject.launch.env_path("LECTERN_CONFIG_DIR");
     fs::create_dir_all(&dir).expect("the folder is writable");

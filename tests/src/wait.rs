@@ -6,7 +6,6 @@ use std::time::{Duration, Instant};
 /// The standard timeout for anything a test waits for, such as an election, a startup or some text on a screen. It is
 /// long enough for a heavily loaded machine.
 pub const TIMEOUT: Duration = Duration::from_mins(5);
-/// The shortest pause between two polls.
 const MIN_PAUSE: Duration = Duration::from_millis(20);
 /// The longest pause between two polls. The pause grows during a long wait. This saves processor time, because many
 /// polls start a program.

@@ -370,7 +370,6 @@ fn node_saves_its_data_when_its_files_are_deleted() {
     assert_eq!(class.attempts(&student, "cs101/hw1"), 1);
 }
 
-/// Starts `lectern-server` with `args` and kills it after `milliseconds`.
 fn kill_after(args: &[&str], milliseconds: u64) {
     let mut command = Command::new(bin("lectern-server"));
     let mut child =

@@ -196,7 +196,6 @@ fn only_files_are_refused_when_disk_space_is_low() {
     class.cluster.assert_none_stopped();
 }
 
-/// Writes to `path` until the disk is full.
 fn fill_disk(path: &Path) {
     let mut file = std::fs::File::create(path).expect("the disk has free space");
     let block = vec![0; 64 << 10];

@@ -14,9 +14,7 @@ use serde_json::Value;
 
 /// The content of the starter file `walk.py`.
 const WALK: &str = "first\n2\n3\n4\n5\n6\n7\nlast\n";
-/// The git arguments to pull with a merge.
 const MERGE: [&str; 2] = ["pull", "--no-rebase"];
-/// The git arguments to pull with a rebase.
 const REBASE: [&str; 2] = ["pull", "--rebase"];
 
 /// An assignment whose starter files are `walk.py` and the program `run.sh`.

@@ -48,7 +48,6 @@ const FIXED_KEYS: &[&str] = &[
 const NAMED_KEYS: [&str; 11] =
     ["enter", "tab", "space", "del", "backspace", "left", "right", "up", "down", "pageup", "pagedown"];
 
-/// Returns the string literals in `code`.
 fn literals(code: &str) -> Vec<String> {
     let code = code.replace("'\"'", "").replace("\\\\", "").replace("\\\"", "'").replace("\\\n", " ");
     code.split('"').skip(1).step_by(2).map(str::to_owned).collect()

@@ -67,7 +67,6 @@ async fn handshake(address: &str, hello: Hello, key: [u8; 32], is_correct_key: b
     }
 }
 
-/// Counts the lines in a node's log that contain all of `parts`.
 fn count_log_lines(cluster: &Cluster, node: u32, parts: &[&str]) -> usize {
     cluster.log(node).lines().filter(|line| parts.iter().all(|part| line.contains(part))).count()
 }

@@ -4,12 +4,10 @@ use lectern_tui_kit::action::{Action, BOTTOM, DOWN, Group, PAGE_DOWN, PAGE_UP, T
 
 pub const HOLD: Action =
     Action::new("hold", &["space"], "pause", "Pause the screen to read or copy it, or continue.").in_bar();
-/// Opens the findings of `doctor`.
 pub const DOCTOR: Action =
     Action::new("doctor", &["d"], "doctor", "Show all of doctor's findings, with their remedies.").in_bar();
 pub const RIGHT: Action = Action::new("right", &["l", "right"], "right", "Select the next node.");
 pub const LEFT: Action = Action::new("left", &["h", "left"], "left", "Select the previous node.");
-/// Switches focus between the node table and the event log.
 pub const NEXT_PANE: Action =
     Action::new("next-pane", &["tab"], "nodes/events", "Switch between the nodes and the events.").in_bar();
 pub const NEXT_NODE: Action = Action::new("next-node", &["]", "tab"], "next node", "Show the next node.").in_bar();

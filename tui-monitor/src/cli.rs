@@ -11,7 +11,6 @@ use lectern_tui_kit::settings::TuiArgs;
 
 use crate::model::UNNAMED_OPERATOR;
 
-/// The help text below the options.
 const AFTER_HELP: &str = "\
 The monitor finds the nodes at --endpoint, else at LECTERN_ENDPOINTS (separated
 by commas), else at the address that `lectern-student connect` or

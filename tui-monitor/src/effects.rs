@@ -46,16 +46,13 @@ pub enum Effect {
     /// Asks the leader what a command would do, without running it.
     Preview {
         command: NodeCommand,
-        /// The target node's number.
         node: u64,
     },
     /// Tells the leader to run a command.
     Execute {
         command: NodeCommand,
-        /// The target node's number.
         node: u64,
     },
-    /// Runs the checks of `doctor`.
     Doctor,
     /// Has the demo's launcher run a command.
     Demo(DemoCommand),
@@ -65,16 +62,13 @@ pub enum Effect {
     StopClass,
 }
 
-/// The result of an effect.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Message {
     /// The result of polling a node.
     Status(PollResult),
     /// The leader's description of what a command would do, or the reason why the command can't run.
     Preview(Result<String, Failure>),
-    /// The result of running a command.
     Done(Result<String, Failure>),
-    /// The findings of `doctor`.
     Findings(Result<Checkup, Failure>),
     /// How much the demo's class has submitted so far.
     ClassProgress(String),

@@ -13,7 +13,6 @@ use serde_json::{Value, json};
 use crate::model::role_label;
 use crate::orders::{call_leader, sentence};
 
-/// Prints the members.
 pub async fn list(session: &Session) -> Result<()> {
     let cluster = Cluster::fetch(session.client()).await?;
     let Some(membership) = &cluster.membership else {

@@ -7,7 +7,6 @@ use lectern_frontend::features::cluster::Cluster;
 use lectern_frontend::session::Error;
 use lectern_proto::v1::{self, MemberStanding};
 
-/// An operator command that targets one node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NodeCommand {
     /// Makes the node the leader.

@@ -16,7 +16,6 @@ use crate::model::role_label;
 use crate::node_command::NodeCommand;
 use crate::{add, address, admin_code, doctor, history, members, orders, purge, screens, time, tokens, wait_healthy};
 
-/// The polling interval while waiting for a leader.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 pub async fn run(command: Command, session: Session, local_node: LocalNode) -> Result<()> {

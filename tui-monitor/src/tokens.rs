@@ -131,7 +131,6 @@ fn resolve_id(tokens: &[v1::JoinToken], prefix: &str) -> Result<String> {
     }
 }
 
-/// Returns a token's details as JSON.
 pub fn describe(token: &v1::JoinToken) -> Value {
     json!({
         "token_id": token.token_id, "label": token.label, "created_by": token.created_by,

@@ -25,7 +25,6 @@ use crate::{Client, ClientError, Secret, hedge};
 
 /// The response header that holds the leader's client address.
 const LEADER_HEADER: &str = "lectern-leader";
-/// The maximum size of a response.
 const MAX_RESPONSE_BYTES: usize = 32 * 1024 * 1024;
 /// The maximum length of a token. Valid tokens are much shorter than this. A longer token would make a header that
 /// nodes don't accept.
@@ -271,7 +270,6 @@ fn timeout_factor(path: &str, attempt: u32) -> u32 {
     doubled(attempt + extra_doublings)
 }
 
-/// Records that `node` responded, and marks the connection as up.
 pub(crate) fn record_response(client: &Client, node: &Node) {
     client.nodes().record_response_from(&node.address);
     let leader = client.nodes().leader();

@@ -31,7 +31,6 @@ pub(crate) fn doubled(times: u32) -> u32 {
     2u32.pow(times.min(4))
 }
 
-/// Returns a random time below `max`.
 pub(crate) fn jitter(max: Duration) -> Duration {
     max.mul_f64(uniform())
 }

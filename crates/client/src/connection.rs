@@ -115,7 +115,6 @@ impl Connection {
         self.first_status.get_or_try_init(fetch).await
     }
 
-    /// Records that the node has answered.
     pub(crate) fn record_answer(&self) {
         *self.heard_at.lock().unwrap_or_else(PoisonError::into_inner) = Some(Instant::now());
     }

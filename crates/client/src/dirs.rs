@@ -40,12 +40,10 @@ impl Dirs {
         })
     }
 
-    /// Returns the path of the file that stores connection profiles.
     pub(crate) fn profiles(&self) -> PathBuf {
         self.config.join("profiles.toml")
     }
 
-    /// Returns the path of the file that stores tokens.
     pub(crate) fn tokens(&self) -> PathBuf {
         self.state.join("tokens.toml")
     }

@@ -448,7 +448,6 @@ pub(crate) enum FailureKind {
     MaybeApplied,
     /// The node failed, and the write may have been applied. The call should be retried on a few other nodes.
     NodeFailed,
-    /// The error is final. Don't retry.
     Final,
 }
 
@@ -461,7 +460,6 @@ pub(crate) fn server_reason(status: &Status) -> Option<String> {
     status.get_details_error_info().map(|info| info.reason).filter(|reason| !reason.is_empty())
 }
 
-/// Classifies the status of a failed attempt.
 pub(crate) fn classify_failure(status: &Status) -> FailureKind {
     let reason = server_reason(status);
     match (status.code(), reason.as_deref().and_then(Reason::named)) {

@@ -11,14 +11,11 @@ use tonic_types::StatusExt as _;
 use crate::error::{FailureKind, classify_failure, server_reason};
 use crate::{Client, Reason};
 
-/// A failed attempt.
 pub(crate) struct AttemptError {
     pub(crate) kind: FailureKind,
     /// The gRPC status, if the attempt got one.
     pub(crate) status: Option<Status>,
-    /// The machine-readable reason.
     pub(crate) reason: String,
-    /// The human-readable message.
     pub(crate) message: String,
 }
 

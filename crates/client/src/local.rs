@@ -17,7 +17,6 @@ use unicode_normalization::UnicodeNormalization as _;
 
 use crate::{ClientError, Reason};
 
-/// The buffer size for reading a file.
 const READ_BUFFER_BYTES: usize = 256 * 1024;
 /// The number of progress updates that may wait. Later ones are dropped, so only a few are stale.
 const PROGRESS_CAPACITY: usize = 16;

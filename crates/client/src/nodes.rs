@@ -19,7 +19,6 @@ const REDISCOVER_AFTER: Duration = Duration::from_secs(30);
 /// A lookup that takes longer than this suggests a silent name server.
 const SLOW_LOOKUP: Duration = Duration::from_millis(200);
 
-/// The client's current knowledge of the cluster.
 #[derive(Debug)]
 struct NodesState {
     /// How to verify the cluster's identity.
@@ -242,7 +241,6 @@ impl Nodes {
         self.state().has_current_format = true;
     }
 
-    /// Returns true if any node has ever responded.
     pub(crate) fn ever_answered(&self) -> bool {
         self.state().answered
     }

@@ -11,7 +11,6 @@ use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
 use crate::local::read_regular;
 use crate::{ClientError, now_ms};
 
-/// The maximum size of a key file.
 const MAX_KEY_FILE_BYTES: u64 = 1 << 10;
 
 /// An operator's name and the key that signs their calls. The key itself is never sent.

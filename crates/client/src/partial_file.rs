@@ -18,7 +18,6 @@ pub(crate) fn temp_path_for(path: &Path, suffix: &str) -> PathBuf {
     path.with_file_name(format!(".{}.{suffix}", &name[..name.floor_char_boundary(NAME_BYTES)]))
 }
 
-/// Returns the error for an existing file that must not be overwritten.
 pub(crate) fn file_exists_error(path: &Path) -> ClientError {
     ClientError::local_file(format!("{} exists and is different; it was not replaced", path.display()))
 }

@@ -100,7 +100,6 @@ struct Entry {
     path: PathBuf,
     file: Option<File>,
     attempts: Vec<Attempt>,
-    /// The error that prevented saving the attempts, if any.
     save_error: Option<ClientError>,
 }
 

@@ -125,7 +125,6 @@ pub async fn upload_declared(
     Ok(id)
 }
 
-/// Returns the error for a server response that lacks a required field.
 pub(crate) fn malformed(field: &str) -> ClientError {
     ClientError::refused(tonic::Code::Internal, Reason::Internal, format!("the server's answer lacks {field}"))
 }

@@ -57,7 +57,6 @@ pub(crate) fn was_applied(entry: &BaseEntry) -> bool {
     recorded(entry, ONLY_PULLED).is_none()
 }
 
-/// Returns the names of the fields that either part has.
 pub(crate) fn field_names<'a>(a: &'a Part, b: &'a Part) -> BTreeSet<&'a str> {
     a.fields.keys().chain(b.fields.keys()).map(String::as_str).collect()
 }

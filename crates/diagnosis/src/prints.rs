@@ -36,7 +36,6 @@ impl Printer<'_, '_> {
     }
 }
 
-/// Returns true if the statement prints.
 pub(crate) fn is_print(statement: &Statement<'_>) -> bool {
     ["print", "println", "write", "cout", "putchar"].iter().chain(&PRINTF).any(|name| statement.mentions(name))
 }

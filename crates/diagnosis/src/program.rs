@@ -314,7 +314,6 @@ impl<'a> Program<'a> {
     }
 }
 
-/// Converts statements to the lines of a diagnosis.
 pub(crate) fn to_lines<'s, 'a: 's>(statements: impl IntoIterator<Item = &'s Statement<'a>>) -> Vec<CodeLine> {
     statements.into_iter().map(Statement::to_line).collect()
 }

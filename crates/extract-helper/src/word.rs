@@ -18,7 +18,6 @@ use crate::parse::failure;
 const PAGE_BYTES: usize = 3000;
 /// The magic bytes of Microsoft's compound file format, which encrypted documents and old `.doc` files use.
 const COMPOUND_FILE: [u8; 4] = [0xd0, 0xcf, 0x11, 0xe0];
-/// The end tag of an equation.
 const EQUATION_END: &str = "</m:oMath>";
 /// The end tags of drawings, old-style pictures and embedded objects.
 const PICTURE_ENDS: [&str; 3] = ["</w:drawing>", "</w:pict>", "</w:object>"];

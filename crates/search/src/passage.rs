@@ -41,7 +41,6 @@ impl Passage {
     }
 }
 
-/// Computes the value of [`Passage::hash`].
 pub(crate) fn hash(parts: &[Part]) -> String {
     let mut hasher = blake3::Hasher::new();
     for part in parts {

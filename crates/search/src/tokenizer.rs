@@ -403,7 +403,6 @@ pub fn stemmed(text: &str) -> Vec<String> {
     stems
 }
 
-/// Returns the stem of a single word.
 pub(crate) fn stem(word: &str) -> String {
     // Out of its context, a symbol can look like punctuation.
     if word.chars().all(symbols::is_symbol_char) {

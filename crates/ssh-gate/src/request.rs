@@ -9,7 +9,6 @@ pub const STUDENT: &str = "lectern-student";
 /// The file name of the program that serves git commands.
 pub const GIT_HELPER: &str = "git-remote-lectern";
 
-/// The maximum length of a command line.
 const MAX_COMMAND_BYTES: usize = 32 << 10;
 /// Commands that clients send to get a shell or transfer files. The gate rejects them.
 const REJECTED_COMMANDS: [&str; 7] = ["sh", "bash", "zsh", "scp", "rsync", "sftp-server", "internal-sftp"];

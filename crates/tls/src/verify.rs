@@ -76,7 +76,6 @@ pub(crate) enum ExpectedServer {
     Node {
         /// The trusted CAs.
         authorities: Chain,
-        /// The cluster's id.
         cluster: String,
         /// The node's number.
         node: u64,
@@ -182,7 +181,6 @@ impl ServerCertVerifier for ServerVerifier {
     }
 }
 
-/// Verifies the certificates of clients that connect to a listener.
 #[derive(Debug)]
 pub(crate) struct ClientVerifier {
     accepts: Accepts,

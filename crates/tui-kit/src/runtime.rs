@@ -140,7 +140,6 @@ struct EventLoop<P: Program> {
     last_drawn: Option<Instant>,
 }
 
-/// An event that wakes the event loop.
 enum LoopEvent<P: Program> {
     Signal(Signal),
     Received(Option<io::Result<Received>>),

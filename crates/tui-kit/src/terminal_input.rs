@@ -52,7 +52,6 @@ pub(crate) struct TerminalInput<S = EventStream> {
     released: VecDeque<Event>,
     /// Converts the events of a Windows console, which sends no colour reports. `None` on other systems.
     console: Option<ConsoleKeys>,
-    /// When the last event arrived.
     last_event_at: Instant,
 }
 

@@ -66,7 +66,6 @@ const BUILD_FAILURES: [&str; 17] = [
 /// The folders of libraries, whose files may have the same names as a student's.
 const LIBRARY_FOLDERS: [&str; 4] = ["node_modules/", "site-packages/", "/usr/", "/.cargo/"];
 
-/// An error in a compiler's output.
 struct CompilerError<'a> {
     file: &'a str,
     line: usize,

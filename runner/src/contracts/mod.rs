@@ -51,7 +51,6 @@ pub use reports::{Damage, Format, Reading, Run, junit as parse_junit, recorded, 
 /// The maximum size of a bundle's test definition file, in bytes.
 pub(crate) const MAX_TEXT_BYTES: u64 = 1 << 20;
 
-/// A parsed value, or an error message.
 type Parsed<T> = std::result::Result<T, String>;
 
 /// A bundle's autograder format. It defines how to run the tests and read their scores.

@@ -2,7 +2,6 @@
 
 use super::Parsed;
 
-/// The maximum number of tests in a result.
 const MAX_TESTS: usize = 50_000;
 /// The maximum number of values in a JSON result.
 const MAX_JSON_VALUES: usize = 500_000;

@@ -9,9 +9,7 @@ use lectern_diagnosis::HINT_PREFIX;
 
 use crate::outcome::results::{Status, Test};
 
-/// The name of the file in a test bundle that defines the hints.
 pub(crate) const HINTS_FILE: &str = "hints.toml";
-/// The maximum length of a hint, in characters.
 const MAX_HINT_CHARS: usize = 1_000;
 
 /// Hints by test name. A name such as `sort*` matches all tests whose names start with `sort`.

@@ -30,7 +30,6 @@ pub(crate) const CHECK_HINT: &str = "; to find out why, run `lectern-runner chec
 
 /// The maximum interval between checks of a run's resource usage.
 const MAX_POLL_INTERVAL: Duration = Duration::from_millis(50);
-/// The interval between checks of a run's disk usage.
 const DISK_POLL_INTERVAL: Duration = Duration::from_millis(400);
 /// How long to wait for the sandbox's user namespace to be created.
 const START_TIMEOUT: Duration = Duration::from_secs(20);

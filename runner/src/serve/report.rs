@@ -10,7 +10,6 @@ use serde_json::Value;
 use super::metadata;
 use super::worker::Verdict;
 
-/// The delay between attempts to send a report.
 const RETRY_DELAY: Duration = Duration::from_secs(2);
 /// The longest delay after repeated refusals.
 const MAX_RETRY_DELAY: Duration = Duration::from_mins(1);

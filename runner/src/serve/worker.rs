@@ -17,7 +17,6 @@ use super::downloads::{self, Downloads};
 use super::preparation::{self, PreparedBundle, TestFiles};
 use super::{metadata, report};
 
-/// The maximum number of unpacked bundles to cache.
 const MAX_CACHED_BUNDLES: usize = 16;
 /// The time reserved at the end of a lease for reporting the result, in milliseconds.
 const REPORT_MARGIN_MS: i64 = 30_000;

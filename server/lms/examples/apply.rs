@@ -17,7 +17,6 @@ use lectern_proto::v1::{self, AccountRights, EnrollmentType, SubmissionType};
 use prost::Message as _;
 
 const STUDENTS: usize = 64;
-/// The number of commands to apply per batch.
 const BATCH_SIZE: usize = 16;
 
 fn main() -> ExitCode {

@@ -9,7 +9,6 @@ use prost_raft::Message as Codec;
 use prost_raft::bytes::Bytes;
 use raft::eraftpb::{ConfState, Entry, EntryType, Message, MessageType};
 
-/// Encodes a raft-rs protobuf message.
 pub(crate) fn encode<M: Codec>(message: &M) -> Vec<u8> {
     message.encode_to_vec()
 }

@@ -164,7 +164,6 @@ impl Config {
         }
     }
 
-    /// Returns the log retention policy.
     pub(crate) fn retention(&self) -> Policy {
         Policy { age_ms: self.keep_ms, bytes: self.keep_bytes, entries: self.keep_entries, cap_bytes: self.cap_bytes }
     }

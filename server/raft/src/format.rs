@@ -63,17 +63,14 @@ fn numbered(prefix: u8, number: u64) -> Vec<u8> {
     key
 }
 
-/// Returns the key of the entry at `index`.
 pub(crate) fn entry_key(index: u64) -> Vec<u8> {
     numbered(b'e', index)
 }
 
-/// Returns the key of a peer's incarnation.
 pub(crate) fn incarnation_key(node: NodeId) -> Vec<u8> {
     numbered(b'i', node)
 }
 
-/// Returns the key of a peer's applied index.
 pub(crate) fn applied_key(node: NodeId) -> Vec<u8> {
     numbered(b'a', node)
 }
@@ -128,7 +125,6 @@ fn unframed<'a>(record: &str, value: &'a [u8]) -> Result<&'a [u8], OpenError> {
     }
 }
 
-/// Encodes an entry for storage.
 pub(crate) fn encode_entry(entry: &Entry) -> Vec<u8> {
     codec::encode_with_prefix(FORMAT, entry)
 }

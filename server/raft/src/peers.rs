@@ -43,7 +43,6 @@ pub(crate) struct Membership {
     pub(crate) members: Vec<NodeId>,
 }
 
-/// The peer information that is stored on disk.
 #[derive(Debug, Default)]
 pub(crate) struct StoredPeers {
     /// The first incarnation seen for each peer.
@@ -75,7 +74,6 @@ pub(crate) struct Peers {
 }
 
 impl Peers {
-    /// Creates the peer state from the information stored on disk.
     pub(crate) fn new(stored: StoredPeers) -> Self {
         Self { stored, ..Self::default() }
     }
@@ -277,12 +275,10 @@ impl Peers {
         }
     }
 
-    /// Records that a message arrived from a peer.
     pub(crate) fn record_message(&mut self, node: NodeId, now: u64) {
         self.heard.insert(node, now);
     }
 
-    /// Records that the connection to a peer was lost.
     pub(crate) fn record_disconnect(&mut self, node: NodeId) {
         self.heard.remove(&node);
     }

@@ -29,7 +29,6 @@ struct DiskState {
     faults: DiskFaults,
 }
 
-/// The faults injected into a disk.
 #[derive(Debug, Default)]
 #[allow(clippy::struct_excessive_bools, reason = "each fault is injected independently")]
 struct DiskFaults {

@@ -68,7 +68,6 @@ pub(crate) struct Snapshots {
 }
 
 impl Snapshots {
-    /// Sets the timeouts.
     pub(crate) fn configure(&mut self, timeouts: SnapshotTimeouts) {
         self.timeouts = timeouts;
     }

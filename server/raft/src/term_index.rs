@@ -45,7 +45,6 @@ impl TermIndex {
         self.truncated.0 + self.sizes.len() as u64
     }
 
-    /// Returns the term of the last entry.
     pub(crate) fn last_term(&self) -> u64 {
         self.runs.back().map_or(self.truncated.1, |run| run.1)
     }
@@ -129,7 +128,6 @@ impl TermIndex {
         self.conf_changes.push_back(self.last());
     }
 
-    /// Returns true if the entry is a configuration change.
     pub(crate) fn is_conf_change(&self, index: u64) -> bool {
         self.conf_changes.binary_search(&index).is_ok()
     }

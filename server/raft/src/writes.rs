@@ -84,7 +84,6 @@ impl Writes {
         self.stalled_ms
     }
 
-    /// Returns true if the given write is durable.
     pub(crate) fn is_durable(&self, write: u64) -> bool {
         write <= self.durable
     }

@@ -21,7 +21,6 @@ pub(super) const MAX_LINE_BYTES: u64 = 64 << 10;
 /// The longest path to use as a socket address. An address holds 108 bytes, including the terminating NUL.
 const MAX_SOCKET_PATH: usize = 100;
 
-/// A request to the node.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub(super) struct Request {
     pub(super) format: u32,
@@ -35,7 +34,6 @@ pub(super) enum RequestKind {
     Checkpoint,
 }
 
-/// The node's response.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum Response {

@@ -43,7 +43,6 @@ pub(super) struct ContentInfo {
     pub(super) bytes: u64,
 }
 
-/// An error from encrypting or decrypting a file.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum EncryptError {
     #[error(transparent)]
@@ -137,7 +136,6 @@ fn read_exact(from: &mut impl Read, buffer: &mut [u8]) -> Result<(), EncryptErro
     })
 }
 
-/// Returns the cipher for the file with the given salt.
 fn file_cipher(key: &[u8; 32], salt: &[u8; SALT_BYTES]) -> LessSafeKey {
     new_cipher(blake3::keyed_hash(key, salt).as_bytes())
 }

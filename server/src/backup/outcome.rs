@@ -40,7 +40,6 @@ struct Failure {
     error: String,
 }
 
-/// What a node reports about its backup job.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct JobStatus {
     pub(crate) failures: Vec<BackupFailure>,

@@ -26,12 +26,10 @@ impl Progress {
         self.0.inc(bytes);
     }
 
-    /// Wraps a reader so that reads advance the bar.
     pub(super) fn wrap_reader<R: Read>(&self, from: R) -> impl Read {
         self.0.wrap_read(from)
     }
 
-    /// Wraps a writer so that writes advance the bar.
     pub(super) fn wrap_writer<W: Write>(&self, inner: W) -> impl Write {
         self.0.wrap_write(inner)
     }

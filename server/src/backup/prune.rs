@@ -33,7 +33,6 @@ impl Retention<'_> {
     }
 }
 
-/// The result of pruning.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Pruned {
     /// The ids of the deleted backups.

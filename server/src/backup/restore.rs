@@ -44,7 +44,6 @@ pub(super) struct RestoreOptions<'a> {
     pub(super) accept_loss: bool,
 }
 
-/// The result of a restore.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct RestoredNode {
     pub(super) manifest: Manifest,

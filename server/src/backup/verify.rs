@@ -41,7 +41,6 @@ pub(super) enum Extent {
     NewFiles { files: usize, bytes: u64 },
 }
 
-/// Selects the backups to verify.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Selection<'a> {
     Newest,
@@ -51,7 +50,6 @@ pub(super) enum Selection<'a> {
     All,
 }
 
-/// The result of verifying one backup.
 pub(super) struct VerifyResult {
     pub(super) id: String,
     pub(super) outcome: Result<Verified, BackupError>,

@@ -25,11 +25,9 @@ const MAX_DAYS: u32 = 3_650;
 
 /// The addresses and limits that result from validating a configuration on this machine.
 pub(crate) struct Prepared {
-    /// The addresses to listen on.
     pub(crate) addresses: Addresses,
     /// How the process's file descriptors are divided.
     pub(crate) descriptors: Descriptors,
-    /// The limits on client connections.
     pub(crate) connections: ConnectionCapacity,
 }
 
@@ -196,7 +194,6 @@ impl Limits {
         Ok(())
     }
 
-    /// Checks that each size limit is within its allowed range.
     fn check_sizes(&self) -> Result<(), ConfigError> {
         let size = |size: usize| u64::try_from(size).unwrap_or(u64::MAX);
         let connections = |max: Option<usize>| max.map_or(1, size);

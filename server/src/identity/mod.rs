@@ -104,7 +104,6 @@ impl ProviderError {
     }
 }
 
-/// Reads a provider's `ca` file, if it has one.
 fn read_ca(path: Option<&Path>) -> Result<Option<Chain>, ProviderError> {
     path.map(read_certificates).transpose().map_err(ProviderError::misconfigured)
 }

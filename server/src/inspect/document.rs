@@ -19,7 +19,6 @@ impl<'a, W: Write> Document<'a, W> {
         Ok(Self { out, has_members: false, has_rows: false })
     }
 
-    /// Writes a member with the given name and value.
     pub(super) fn value(&mut self, name: &str, value: &Value) -> io::Result<()> {
         self.name(name)?;
         write!(self.out, "{value}")
@@ -44,7 +43,6 @@ impl<'a, W: Write> Document<'a, W> {
         write!(self.out, "{comma}\n{row}")
     }
 
-    /// Closes the list.
     pub(super) fn end_list(&mut self) -> io::Result<()> {
         self.out.write_all(b"]")
     }

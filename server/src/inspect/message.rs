@@ -15,7 +15,6 @@ pub(super) struct Messages {
     pool: DescriptorPool,
 }
 
-/// An error while decoding a message for display.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum MessageError {
     /// The descriptors built into this program are corrupt.
@@ -29,7 +28,6 @@ pub(super) enum MessageError {
     Undecodable {
         /// The name of the expected message type.
         name: String,
-        /// The decoder's error.
         problem: prost::DecodeError,
     },
 }

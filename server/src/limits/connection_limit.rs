@@ -52,9 +52,7 @@ pub struct ConnectionCapacity {
 /// The limit that a new connection ran into. Each variant contains the limit's value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Full {
-    /// The listener's total connection limit was reached.
     Total(usize),
-    /// The limit for the client's address was reached.
     Address(usize),
     /// The limit on connections that have not made a call yet was reached.
     Newcomers(usize),
@@ -97,7 +95,6 @@ enum Usefulness {
     Active,
 }
 
-/// The activity on a connection.
 #[derive(Debug, Default)]
 struct Activity {
     open_calls: AtomicUsize,
@@ -211,7 +208,6 @@ impl ConnectionLimit {
         expired.len()
     }
 
-    /// Returns the number of open connections.
     pub(crate) fn len(&self) -> usize {
         self.connections().by_id.len()
     }

@@ -8,7 +8,6 @@ use std::sync::{Arc, Mutex, PoisonError};
 pub(crate) struct KeyedQuota<K> {
     held: Arc<Mutex<Held<K>>>,
     max_per_key: usize,
-    /// The maximum number of slots across all keys.
     max_total: usize,
     label: &'static str,
 }
@@ -28,10 +27,8 @@ pub(crate) struct QuotaSlots<K: Ord> {
 /// The quota does not have enough free slots.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum QuotaExceeded {
-    /// The limit for this key was reached.
     #[error("{most} {what} are in progress, which is the limit; try again when one has ended")]
     PerKey { most: usize, what: &'static str },
-    /// The limit across all keys was reached.
     #[error("this node is busy; try again in a moment")]
     Total,
 }
@@ -44,7 +41,6 @@ impl<K: Ord + Clone> KeyedQuota<K> {
         Self { held: Arc::new(Mutex::new(held)), max_per_key, max_total: usize::MAX, label }
     }
 
-    /// Also limits the number of slots across all keys.
     pub(crate) fn with_total_limit(self, max_total: usize) -> Self {
         Self { max_total, ..self }
     }

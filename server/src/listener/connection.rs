@@ -29,7 +29,6 @@ const WRITE_TIMEOUT: Duration = Duration::from_secs(30);
 /// Describes the connection that a call arrived on. Stored in each request's extensions.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Origin {
-    /// The client's address.
     pub(crate) address: Option<SocketAddr>,
     /// The name in the client's certificate. `None` without TLS, or if the client presented no certificate.
     pub(crate) name: Option<Name>,
@@ -85,12 +84,10 @@ impl fmt::Debug for Waiting {
 }
 
 impl Origin {
-    /// Returns the origin of a request.
     pub(crate) fn of<Q>(request: &tonic::Request<Q>) -> Self {
         request.extensions().get::<Self>().cloned().unwrap_or_default()
     }
 
-    /// Creates an origin with the given client address and certificate name.
     #[cfg(test)]
     pub(crate) fn from(address: Option<SocketAddr>, name: Option<Name>) -> Self {
         Self { address, name, ..Self::default() }

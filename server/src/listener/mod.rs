@@ -43,7 +43,6 @@ pub(crate) use refusal::{Refusal, Refusals};
 const LISTEN_QUEUE: u32 = 16_384;
 /// How long a connection may wait for its handshake to begin. By then, its client has given up.
 const QUEUE_DEADLINE: Duration = Duration::from_secs(8);
-/// How long a client has to complete the handshake.
 const HANDSHAKE_DEADLINE: Duration = Duration::from_secs(5);
 /// The maximum number of concurrent handshakes per listener. Together they use about 20 MiB.
 const MAX_HANDSHAKES: usize = 512;
@@ -55,7 +54,6 @@ const MAX_DRAIN_BYTES: usize = 64 << 10;
 const READY_QUEUE_SIZE: usize = 16;
 /// How long a connection without a slot stays open, so that it can receive an error or still get a slot.
 const OVERFLOW_TIMEOUT: Duration = Duration::from_secs(5);
-/// How often to check for idle connections.
 const IDLE_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// How long to wait after `accept` fails, for example because of too many open files.
 const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(100);
@@ -65,7 +63,6 @@ const TLS_HANDSHAKE: u8 = 0x16;
 /// that the node doesn't use TLS.
 const NO_TLS_RESPONSE: &[u8] = b"HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\nThis node has no TLS.\n";
 
-/// Identifies one of a node's listeners.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Listener {
     /// Serves client programs, and nodes that forward client calls.

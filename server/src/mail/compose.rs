@@ -61,7 +61,6 @@ fn with_signature(text: String, settings: &MailSettings) -> String {
     if settings.signature.is_empty() { text } else { format!("{text}\n-- \n{}\n", settings.signature.trim_end()) }
 }
 
-/// Returns the email's subject line and body.
 fn subject_and_body(email: &Email) -> (String, String) {
     let (slug, course, title) = (&email.course.slug, sanitize_line(&email.course.title), sanitize_line(&email.title));
     let place = format!("{slug}/{}", email.slug_or_number);

@@ -115,7 +115,6 @@ struct Mailer {
     last_rejection: String,
     /// True if the current round has delivered an email.
     has_delivered: bool,
-    /// When to next check for upcoming due dates.
     next_reminder_check: Instant,
     /// The cached number of refused addresses and when they were counted, or `None` if they need to be recounted.
     refused: Option<(usize, Instant)>,

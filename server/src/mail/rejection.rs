@@ -4,7 +4,6 @@
 //! and for a bad sender. So this module reads the enhanced status code (RFC 3463). Lectern only stops sending to an
 //! address if the reply clearly says that the address is bad.
 
-/// The reason why an email was not delivered.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum DeliveryError {
     /// The server is unavailable or rejects the sender, so all emails have to wait.

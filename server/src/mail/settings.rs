@@ -10,7 +10,6 @@ use serde::Deserialize;
 
 /// The maximum value of `delay_seconds`: one day.
 const MAX_DELAY_SECONDS: u64 = 24 * 60 * 60;
-/// The maximum length of the email signature.
 const MAX_SIGNATURE_BYTES: usize = 1_000;
 
 /// Settings for sending email. They should be identical on every node, since any node can become the leader.
@@ -108,7 +107,6 @@ impl MailSettings {
         self.sender.parse().ok()
     }
 
-    /// Returns the mail server's port.
     pub(super) fn port(&self) -> u16 {
         self.port.unwrap_or(match self.security {
             MailSecurity::Starttls => 587,

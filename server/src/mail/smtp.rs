@@ -52,7 +52,6 @@ impl SmtpClient {
         }
     }
 
-    /// Closes the connection, if there is one.
     pub(super) async fn close(&mut self) {
         if let Some(mut connection) = self.connection.take() {
             // Errors don't matter here, because the server has already acknowledged every email.

@@ -62,7 +62,6 @@ struct BatchEffects {
     now_ms: Option<i64>,
     /// The term of the last command in the batch.
     term: u64,
-    /// Whether the batch changed the cluster's membership.
     members_changed: bool,
     /// Whether the batch settled a conversion.
     has_settled: bool,

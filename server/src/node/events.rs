@@ -144,7 +144,6 @@ impl Events {
         self.wakers.wake(&HashSet::from_iter([Topic::Everybody]));
     }
 
-    /// Subscribes to this node's applied index.
     pub(crate) fn applied(&self) -> watch::Receiver<u64> {
         self.applied.subscribe()
     }

@@ -225,7 +225,6 @@ async fn propose(node: &Node, body: Body) -> Result<(), NodeError> {
 }
 
 impl Node {
-    /// Builds a command that sets a new receipt signing key.
     pub(crate) fn new_receipt_key(&self, reason: &str) -> Result<SetReceiptKey, NoRandomness> {
         let salt = secrets::new_salt()?;
         let public = self.keys().receipt_key(&salt).public();

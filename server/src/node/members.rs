@@ -23,7 +23,6 @@ use crate::store::{AppliedMeta, StateDb, StoreProblem};
 
 /// The maximum number of stored join tokens, including expired and used-up ones.
 const MAX_TOKENS: usize = 64;
-/// The maximum number of events in the membership history.
 const MAX_EVENTS: usize = 64;
 
 /// The replicated membership state.
@@ -60,7 +59,6 @@ impl Members {
         Ok(Self::initial(&conf_state))
     }
 
-    /// Decodes a record produced by [`Members::encode`].
     pub(crate) fn decode(record: &[u8]) -> Result<Self, String> {
         let record = MembersRecord::decode(record).map_err(|problem| problem.to_string())?;
         let roster = Roster::decode(&record.roster).map_err(|problem: OpenError| problem.to_string())?;
@@ -104,12 +102,10 @@ impl Members {
         self.roster.records().get(&node).filter(|record| record.stage != Stage::Removed).map(decode_card)
     }
 
-    /// Returns true if this ID belongs to a removed node.
     pub(crate) fn has_left(&self, node: NodeId) -> bool {
         self.roster.records().get(&node).is_some_and(|record| record.stage == Stage::Removed)
     }
 
-    /// Returns the number of removed nodes.
     pub(crate) fn removed_count(&self) -> u64 {
         self.roster.records().values().filter(|record| record.stage == Stage::Removed).count() as u64
     }
@@ -371,7 +367,6 @@ impl Members {
     }
 }
 
-/// Converts a token record to the API type shown to operators.
 pub(crate) fn token_to_proto(token: &JoinTokenRecord) -> JoinToken {
     JoinToken {
         token_id: lectern_lms::to_hex(&token.token_id),
@@ -410,7 +405,6 @@ fn member_from_card(card: &MemberCard) -> Member {
     }
 }
 
-/// Returns the kind of machine that a token admits.
 fn machine_kind(token: &JoinTokenRecord) -> &'static str {
     match &token.worker {
         None => "node",

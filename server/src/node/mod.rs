@@ -125,7 +125,6 @@ pub struct Node {
     shared: Arc<Shared>,
 }
 
-/// The state that the node's threads and its handle share.
 pub(crate) struct Shared {
     pub(crate) inbox: Inbox,
     pub(crate) board: StatusBoard,
@@ -166,7 +165,6 @@ pub(crate) struct Shared {
     pub(crate) keys: ClusterKeys,
     epoch: u64,
     pub(crate) peer_key: PeerKey,
-    /// The node's TLS certificates, if TLS is enabled.
     pub(crate) tls: Option<Tls>,
 }
 
@@ -237,7 +235,6 @@ impl Shared {
         }
     }
 
-    /// Returns the cluster time. See [`Node::now_ms`].
     fn now_ms(&self) -> i64 {
         self.stamp().0
     }
@@ -265,7 +262,6 @@ impl Shared {
         self.leader_contact.mark_awake(self.clock.now_ms(), self.is_time_confirmed());
     }
 
-    /// Returns how far cluster time is ahead of this node's clock.
     pub(crate) fn time_ahead_ms(&self) -> i64 {
         self.now_ms().saturating_sub(self.clock.now_ms())
     }
@@ -507,7 +503,6 @@ impl Node {
         self.shared.board.upgraded().await;
     }
 
-    /// Returns true if this node is the leader.
     pub(crate) fn leads(&self) -> bool {
         self.shared.board.leads()
     }
@@ -578,7 +573,6 @@ impl Node {
         self.shared.board.clock().agreed
     }
 
-    /// Returns how far cluster time is ahead of this node's clock.
     pub(crate) fn time_ahead_ms(&self) -> i64 {
         self.shared.time_ahead_ms()
     }
@@ -593,7 +587,6 @@ impl Node {
         self.shared.board.changed()
     }
 
-    /// Returns a receiver that tracks the term and its leader.
     pub(crate) fn watch_leadership(&self) -> watch::Receiver<Leadership> {
         self.shared.board.watch_leadership()
     }
@@ -608,12 +601,10 @@ impl Node {
         self.shared.board.summary(self.now_ms())
     }
 
-    /// Returns the index of the last entry that this node has applied.
     pub(crate) fn applied_index(&self) -> u64 {
         self.shared.board.applied()
     }
 
-    /// Returns the number of open watches.
     pub(crate) fn watcher_count(&self) -> usize {
         self.shared.events.watcher_count()
     }
@@ -653,7 +644,6 @@ impl Node {
         [self.cluster_clock_ms(), self.clock_ms()]
     }
 
-    /// Returns the node's TLS certificates, if TLS is enabled.
     pub(crate) fn tls(&self) -> Option<&Tls> {
         self.shared.tls.as_ref()
     }

@@ -79,7 +79,6 @@ impl<T> Pending<T> {
         self.lock().contains_key(&id)
     }
 
-    /// Returns the number of pending calls.
     pub(crate) fn len(&self) -> usize {
         self.lock().len()
     }

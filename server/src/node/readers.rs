@@ -46,7 +46,6 @@ struct QueueState {
     jobs: VecDeque<Job>,
     urgent_jobs: VecDeque<Job>,
     is_urgent_turn: bool,
-    /// The number of sleeping threads.
     asleep: usize,
     /// True while a sleeping thread is being woken.
     waking: bool,
@@ -65,7 +64,6 @@ impl QueueState {
 }
 
 impl Readers {
-    /// Starts the threads.
     pub(crate) fn start() -> io::Result<Self> {
         let readers = Self(Arc::default());
         let cores = std::thread::available_parallelism().map_or(1, NonZero::get);

@@ -21,7 +21,6 @@ const APPLY_TIMEOUT: Duration = Duration::from_secs(30);
 /// How often to check whether replaced states can be deleted.
 const RETIRE_INTERVAL: Duration = Duration::from_millis(500);
 
-/// A request to the snapshot worker.
 pub(super) enum SnapshotWork {
     /// Creates a checkpoint whose applied index is `at_least` or higher.
     Make { to: NodeId, at_least: u64 },

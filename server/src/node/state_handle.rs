@@ -15,7 +15,6 @@ impl StateHandle {
         Self { current: RwLock::new(state) }
     }
 
-    /// Returns the current state database.
     pub(crate) fn current(&self) -> Arc<StateDb> {
         self.current.read().unwrap_or_else(PoisonError::into_inner).clone()
     }

@@ -64,7 +64,6 @@ impl Sizes {
 }
 
 impl Stats {
-    /// Adds to the count of applied commands.
     pub(crate) fn record_applied(&self, commands: u64) {
         self.writes.fetch_add(commands, Ordering::Relaxed);
     }
@@ -74,12 +73,10 @@ impl Stats {
         lock(&self.commits).add(Instant::now(), took);
     }
 
-    /// Records the duration of a log sync.
     pub(crate) fn record_log_sync(&self, took: Duration) {
         lock(&self.log_syncs).add(Instant::now(), took);
     }
 
-    /// Counts an applied configuration change.
     pub(crate) fn configuration_changed(&self) {
         self.configuration_changes.fetch_add(1, Ordering::Relaxed);
     }
@@ -103,7 +100,6 @@ impl Stats {
         changes.push_back(change);
     }
 
-    /// Records the node's last confirmed backup.
     pub(crate) fn set_last_backup(&self, backup: Option<LastBackup>) {
         *lock(&self.last_backup) = backup;
     }
@@ -112,7 +108,6 @@ impl Stats {
         *lock(&self.backup_job) = job;
     }
 
-    /// Records the node's memory and disk usage.
     pub(crate) fn set_sizes(&self, sizes: Sizes) {
         *lock(&self.sizes) = sizes;
     }
@@ -121,22 +116,18 @@ impl Stats {
         *lock(&self.load) = Some(load);
     }
 
-    /// Records how much of the node's disk is free.
     pub(crate) fn set_disk_space(&self, space: DiskSpace) {
         *lock(&self.disk_space) = space;
     }
 
-    /// Returns the latest disk space measurement.
     pub(crate) fn disk_space(&self) -> DiskSpace {
         *lock(&self.disk_space)
     }
 
-    /// Records the progress of a purge.
     pub(crate) fn set_purge(&self, status: PurgeStatus) {
         *lock(&self.purge) = Some(status);
     }
 
-    /// Records the progress of a scrub.
     pub(crate) fn set_scrub_status(&self, status: ScrubStatus) {
         *lock(&self.scrub) = status;
     }
@@ -174,7 +165,6 @@ impl Stats {
         *lock(&self.has_data_set_aside) = has_data;
     }
 
-    /// Returns true while this node sends a snapshot to a peer.
     pub(crate) fn is_sending_snapshot(&self) -> bool {
         lock(&self.transfers).values().any(|transfer| transfer.sending)
     }
@@ -274,14 +264,12 @@ pub(crate) struct TransferGuard {
 }
 
 impl TransferGuard {
-    /// Adds to the number of bytes transferred.
     pub(crate) fn add_bytes(&self, bytes: usize) {
         self.transfer.done.fetch_add(bytes as u64, Ordering::Relaxed);
         metrics::counter!("lectern_snapshot_bytes_total", "direction" => self.transfer.direction())
             .increment(bytes as u64);
     }
 
-    /// Returns the number of bytes transferred so far.
     pub(crate) fn bytes_done(&self) -> u64 {
         self.transfer.done.load(Ordering::Relaxed)
     }
@@ -297,7 +285,6 @@ impl TransferGuard {
         metrics::counter!("lectern_snapshots_resumed_total", "direction" => self.transfer.direction()).increment(1);
     }
 
-    /// Records that the transfer completed.
     pub(crate) fn finished(&self) {
         metrics::counter!("lectern_snapshot_bytes_saved_total", "direction" => self.transfer.direction())
             .increment(self.transfer.bytes_saved());

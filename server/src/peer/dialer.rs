@@ -68,7 +68,6 @@ struct OpenStream {
 
 /// The reason that a connection attempt or an open stream ended.
 enum DialError {
-    /// The connection was refused.
     Refused,
     /// The peer's machine didn't accept the connection.
     NoAnswer(String),
@@ -247,7 +246,6 @@ fn classify(error: &(dyn Error + 'static)) -> DialError {
     }
 }
 
-/// Connects to a peer's listener.
 pub(super) async fn connect(
     address: &str,
     connector: Connector,

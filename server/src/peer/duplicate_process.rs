@@ -56,14 +56,12 @@ impl DuplicateProcesses {
         }
     }
 
-    /// Records that a message arrived from the process.
     pub(super) fn record_contact(&mut self, node: NodeId, boot: &[u8], now: Instant) {
         if let Some(known) = self.known.get_mut(&node).filter(|known| known.boot == boot) {
             known.last_heard = now;
         }
     }
 
-    /// Records an applied index that the process reported.
     pub(super) fn record_applied(&mut self, node: NodeId, boot: &[u8], index: u64) {
         if let Some(known) = self.known.get_mut(&node).filter(|known| known.boot == boot) {
             known.applied = known.applied.max(index);
@@ -75,7 +73,6 @@ impl DuplicateProcesses {
         self.known.get(&node).filter(|known| known.boot == boot).map_or(0, |known| known.applied)
     }
 
-    /// Records that one of the process's streams closed.
     pub(super) fn close_stream(&mut self, node: NodeId, boot: &[u8]) {
         if let Some(known) = self.known.get_mut(&node).filter(|known| known.boot == boot) {
             known.streams = known.streams.saturating_sub(1);

@@ -29,7 +29,6 @@ const SESSION_LABEL: &[u8] = b"session";
 #[derive(Clone)]
 pub struct PeerKey([u8; blake3::KEY_LEN]);
 
-/// A node's role in a handshake.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Side {
     Caller,

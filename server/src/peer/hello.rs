@@ -99,7 +99,6 @@ pub(super) fn require_certified(hello: &Hello, certified: Option<&Name>) -> Resu
     }
 }
 
-/// Extracts the sender's identity from a hello.
 pub(super) fn identity(hello: &Hello) -> lectern_raft::Hello {
     lectern_raft::Hello {
         cluster_id: hello.cluster_id.clone(),

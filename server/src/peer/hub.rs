@@ -74,7 +74,6 @@ pub(crate) struct Hub {
     /// The number of each peer's newest inbound stream.
     inbound: Mutex<HashMap<NodeId, u64>>,
     pub(crate) link_watch: LinkWatch,
-    /// The sessions with authenticated peers.
     pub(super) peer_sessions: Arc<PeerSessions>,
     /// Held while staging a snapshot, so that only one stream stages at a time.
     pub(super) staging: tokio::sync::Mutex<()>,
@@ -352,7 +351,6 @@ impl Hub {
         self.shared.tls.as_ref().map(|_| name())
     }
 
-    /// Returns the address at which a peer is dialed.
     pub(super) fn address(&self, peer: NodeId) -> Option<String> {
         self.links().get(&peer).map(|link| link.address.borrow().clone())
     }

@@ -87,7 +87,6 @@ impl PeerSessions {
 }
 
 impl PeerSession {
-    /// Records that a message arrived from the peer.
     pub(super) fn record_contact(&self) {
         self.registry.duplicates().record_contact(self.peer, &self.boot, Instant::now());
     }

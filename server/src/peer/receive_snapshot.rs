@@ -36,7 +36,6 @@ const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
 /// The channel for replies to the sender.
 pub(super) type Replies = mpsc::Sender<Result<SnapshotReply, Status>>;
 
-/// The reason that a stream failed to stage its snapshot.
 enum ReceiveError {
     /// The snapshot was refused. Resending it wouldn't help.
     Refused(String),

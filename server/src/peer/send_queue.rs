@@ -9,9 +9,7 @@ use lectern_proto::internal::v1::{PeerFrame, peer_frame::Kind};
 use tokio::sync::mpsc;
 use tokio_stream::Stream;
 
-/// The capacity of the urgent queue, in frames.
 const MAX_URGENT_FRAMES: usize = 1_024;
-/// The capacity of the bulk queue, in frames.
 const MAX_BULK_FRAMES: usize = 1_024;
 /// The maximum number of bytes in one peer's bulk queue. An empty queue accepts a frame of any size.
 const MAX_BULK_BYTES: usize = 32 << 20;
@@ -39,7 +37,6 @@ pub(super) struct Outgoing {
     bulk_bytes: Arc<AtomicUsize>,
 }
 
-/// Creates empty queues for a new stream.
 pub(super) fn queues() -> (Queues, Outgoing) {
     let (urgent, urgent_out) = mpsc::channel(MAX_URGENT_FRAMES);
     let (bulk, bulk_out) = mpsc::channel(MAX_BULK_FRAMES);

@@ -32,7 +32,6 @@ const CONNECTION_LIMITS: ConnectionCapacity =
     ConnectionCapacity { total: PEER_CONNECTIONS, per_address: PEER_CONNECTIONS };
 /// The maximum number of concurrent calls per connection. A node only makes one call per connection.
 const STREAMS_PER_CONNECTION: u32 = 4;
-/// The maximum size of a request's headers.
 const MAX_HEADER_BYTES: u32 = 16 << 10;
 /// The largest HTTP/2 frame that a peer may send. Each frame costs a system call, and the default is only 16 KiB.
 const HTTP2_FRAME_BYTES: u32 = 128 << 10;
@@ -109,7 +108,6 @@ pub(super) struct Caller {
 }
 
 impl Caller {
-    /// Returns the name in the caller's TLS certificate, if any.
     pub(super) fn certificate_name(&self) -> Option<&Name> {
         self.origin.name.as_ref()
     }
@@ -131,7 +129,6 @@ impl Caller {
 
 type ReplyResult = Result<PeerReply, Status>;
 
-/// A message stream that a peer has opened to this node.
 struct InboundStream {
     hub: Arc<Hub>,
     caller: Caller,
@@ -139,7 +136,6 @@ struct InboundStream {
     replies: mpsc::Sender<PeerReply>,
 }
 
-/// The reason why a handshake failed.
 enum HandshakeError {
     /// The caller didn't prove that it is a node of this cluster.
     Unauthenticated(Refusal),

@@ -26,7 +26,6 @@ use crate::search_index::{
 const DEBOUNCE_DELAY: Duration = Duration::from_millis(200);
 /// After this long without changes, the index releases its writer's threads and memory.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(2);
-/// The delay before retrying after an error.
 const RETRY_DELAY: Duration = Duration::from_secs(30);
 /// The longest delay before retrying skipped documents. A document is skipped if it is unreadable or the index is full.
 const RESCAN_DELAY: Duration = if cfg!(test) { Duration::from_millis(300) } else { Duration::from_mins(10) };
@@ -40,9 +39,7 @@ const HEAD_BYTES: usize = 1 << 10;
 const MAX_TEXT_BYTES: usize = 16 << 20;
 /// The disk space to leave free for the replicated state. The state takes priority over the index.
 const MIN_FREE_BYTES: u64 = 1 << 30;
-/// The number of courses to fetch in one read of the state.
 const COURSES_PER_READ: usize = 100;
-/// The number of documents to fetch in one read of the state.
 const DOCUMENTS_PER_READ: usize = 500;
 
 /// Opens the index and keeps it up to date until the node shuts down. Rebuilds the index if it stops working.
@@ -104,11 +101,9 @@ struct Feeder<'a, S> {
     started: Instant,
 }
 
-/// The reason why the feed stopped following events.
 enum StopReason {
     /// Events were missed, or skipped documents are due for a retry.
     RescanNeeded,
-    /// The node has shut down.
     Shutdown,
 }
 

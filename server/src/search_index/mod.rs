@@ -274,7 +274,6 @@ impl Search {
     }
 }
 
-/// Returns the name that the index uses for a kind of content.
 fn kind_name(kind: SearchKind) -> &'static str {
     match kind {
         SearchKind::Material => "material",

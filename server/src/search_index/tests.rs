@@ -22,7 +22,6 @@ struct FakeNode {
     world: Arc<Mutex<World>>,
     notifications: broadcast::Sender<Notification>,
     free_bytes: Arc<AtomicU64>,
-    /// The number of calls to `free_bytes`.
     free_bytes_calls: Arc<AtomicU64>,
     /// Each file read takes a permit, so a test can block reads by withholding permits.
     file_permits: Arc<Semaphore>,

@@ -27,7 +27,6 @@ use super::{errors, metadata};
 use crate::node::Contact;
 use crate::tls::{self, Tls};
 
-/// How long to wait for the leader's response.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(20);
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 /// How long to wait for a node's status when checking that it is reachable.
@@ -43,7 +42,6 @@ const MAX_RESPONSE_BYTES: usize = 32 << 20;
 const MAX_IN_FLIGHT_KIB: usize = 256 << 10;
 /// The memory that a call takes besides its request, in KiB.
 const CALL_OVERHEAD_KIB: usize = 16;
-/// The metadata keys that are copied to the forwarded call.
 const FORWARDED_KEYS: [&str; 7] = [
     metadata::AUTHORIZATION,
     metadata::IDEMPOTENCY_KEY,

@@ -44,7 +44,6 @@ impl Method {
         Self { name, ok_counter: OnceLock::new(), duration: OnceLock::new() }
     }
 
-    /// Returns the method for a request path.
     pub(super) fn of(path: &str) -> &'static Self {
         KNOWN.get(path).unwrap_or(&UNKNOWN)
     }
@@ -63,7 +62,6 @@ impl Method {
         metrics::counter!("lectern_rpc_requests_total", "method" => self.name, "code" => code_name(code))
     }
 
-    /// Counts a call that ended with `code`.
     fn count_call(&self, code: Code) {
         // An app drops its ping once its call is answered. If that is before the ping is read, tonic reports a
         // missing request as INTERNAL, which would set off an alert in every rush.

@@ -102,7 +102,6 @@ const MAX_STATUS_WATCHERS: usize = 64;
 #[derive(Clone)]
 pub(crate) struct Api(Arc<Inner>);
 
-/// The shared state of an [`Api`].
 pub(crate) struct Inner {
     pub(crate) node: Node,
     admission: Admission,
@@ -125,7 +124,6 @@ pub(crate) struct Inner {
     pub(crate) last_used: TokensLastUsed,
     accesses: Accesses,
     pages: Pages,
-    /// The search index, if this node has one.
     finder: Option<Arc<SearchIndex>>,
     pub(crate) requests_per_account: KeyedQuota<String>,
     pub(crate) writes_per_account: KeyedQuota<String>,

@@ -28,7 +28,6 @@ type Handler = Box<dyn Fn(Request<Body>) -> ResponseFuture + Send + Sync>;
 pub(super) struct Services(HashMap<&'static str, Handler>);
 
 impl Services {
-    /// Registers the handler of one method.
     pub(super) fn add_method(
         &mut self,
         path: &'static str,
@@ -51,7 +50,6 @@ impl Services {
         self
     }
 
-    /// Builds a router for the registered services.
     pub(super) fn routes(self) -> Routes {
         Routes(Arc::new(self))
     }

@@ -27,7 +27,6 @@ const STREAMS_PER_CONNECTION: u32 = 1_024;
 /// The maximum time until a call's response starts. Operations that have their own timeout reach that timeout first.
 /// The only exception is extracting the text of a large PDF.
 const CALL_DEADLINE: Duration = Duration::from_secs(90);
-/// The maximum size of a request's headers.
 const MAX_HEADER_BYTES: u32 = 16 << 10;
 /// How long in-flight calls have to finish after shutdown is requested.
 const SHUTDOWN_GRACE: Duration = Duration::from_secs(5);

@@ -61,7 +61,6 @@ pub(crate) struct Options {
     install: InstallArgs,
 }
 
-/// Parses `--host`.
 pub(crate) fn parse_host(text: &str) -> Result<String, String> {
     if text.parse::<IpAddr>().is_ok_and(|address| address.is_unspecified()) {
         return Err("other machines can't call this address; --listen sets where the node listens".into());

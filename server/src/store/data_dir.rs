@@ -25,7 +25,6 @@ pub(crate) const BACKUP_JOURNAL: &str = "backup-journal";
 pub(crate) const AUTHORITY_FILE: &str = "authority";
 /// The directory for temporary files during text extraction.
 pub(crate) const SCRATCH: &str = "scratch";
-/// The directory for the search index.
 pub(crate) const SEARCH: &str = "search";
 
 /// A data directory locked by this process.
@@ -383,7 +382,6 @@ fn remove(path: &Path) -> io::Result<()> {
     if path.is_dir() { fs::remove_dir_all(path) } else { fs::remove_file(path) }
 }
 
-/// Deletes a file or directory if it exists.
 fn remove_if_exists(path: &Path) -> io::Result<()> {
     if path.exists() { remove(path) } else { Ok(()) }
 }

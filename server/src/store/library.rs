@@ -71,7 +71,6 @@ pub(super) fn has_manifest_space_option() -> bool {
     RocksVersion::of_system().is_none_or(|version| version >= RocksVersion { major: 10, minor: 9 })
 }
 
-/// Reads one of RocksDB's counters.
 #[cfg(not(system_rocksdb))]
 pub(super) fn ticker_count(statistics: &Options, ticker: Ticker) -> u64 {
     statistics.get_ticker_count(ticker)

@@ -62,7 +62,6 @@ pub(super) fn is_log(name: &str) -> bool {
         || (has_extension(name, "log") && name.starts_with(|first: char| first.is_ascii_digit()))
 }
 
-/// Returns true if the file is a blob file.
 pub(super) fn is_blob_file(name: &str) -> bool {
     has_extension(name, "blob")
 }

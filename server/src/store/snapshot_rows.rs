@@ -16,7 +16,6 @@ pub fn resume_position(have: &SnapshotHave) -> Option<RowPosition> {
     (have.table() != SnapshotTable::Unspecified).then(|| (have.table(), have.key.clone()))
 }
 
-/// Returns the column family that stores a snapshot table.
 pub(super) fn column_of(table: SnapshotTable) -> &'static str {
     match table {
         SnapshotTable::ChunkIndex => CHUNK_INDEX,
@@ -36,7 +35,6 @@ pub struct RowsSummary {
     pub digest: [u8; 32],
 }
 
-/// Computes a `RowsSummary` one row at a time.
 #[derive(Default)]
 pub(super) struct RowsHasher {
     rows: u64,

@@ -492,7 +492,6 @@ fn column_of(table: Table) -> &'static str {
     if table == Table::Chunks { CHUNKS } else { TABLES }
 }
 
-/// Returns the database key of a chunk.
 pub(super) fn chunk_key(digest: &[u8]) -> Vec<u8> {
     database_key(Table::Chunks, digest)
 }

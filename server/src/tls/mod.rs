@@ -74,7 +74,6 @@ impl Tls {
         Ok(tls)
     }
 
-    /// Fails unless the certificate was issued to the given node of the given cluster.
     pub(crate) fn require_owner(&self, cluster: &str, node: u64) -> Result<(), MaterialError> {
         let own = Name::Node { cluster: cluster.to_owned(), node };
         if self.0.owner == own {

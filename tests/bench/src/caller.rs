@@ -14,7 +14,6 @@ use tonic::{Code, Request, Status};
 use crate::etcd_api::EtcdClient;
 use crate::stats::CallFailure;
 
-/// The course that the benchmark uses.
 pub const COURSE: &str = "cs101";
 /// The assignment that writers submit to and readers fetch.
 pub const ASSIGNMENT: &str = "work";
@@ -23,7 +22,6 @@ pub const READ_KEY: &str = "assignment";
 /// The size of each Lectern submission and etcd value.
 pub const TEXT_BYTES: usize = 256;
 
-/// The kind of call that a benchmark client makes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Workload {
     /// Submits a 256-byte text to Lectern, or puts a 256-byte value under a new key in etcd.
@@ -37,7 +35,6 @@ pub enum Workload {
 pub enum Caller {
     /// A Lectern client, signed in as a student.
     Lectern(Box<Student>),
-    /// An etcd client.
     Etcd(Box<EtcdClient>),
     /// A client of the no-op server.
     Empty(ClusterServiceClient<Channel>),
@@ -53,7 +50,6 @@ pub struct Student {
 }
 
 impl Student {
-    /// Creates a client that authenticates with `token` over the given channel.
     pub fn new(channel: Channel, token: &Secret) -> Result<Self, tonic::metadata::errors::InvalidMetadataValue> {
         let authorization = format!("Bearer {}", token.expose()).parse()?;
         let submissions = SubmissionServiceClient::new(channel.clone());

@@ -50,7 +50,6 @@ impl EmptyServer {
         Ok(Self(Command::new(this).arg(SERVE_FLAG).stdin(Stdio::null()).stdout(Stdio::null()).spawn()?))
     }
 
-    /// Returns the server's process id.
     pub fn pid(&self) -> u32 {
         self.0.id()
     }

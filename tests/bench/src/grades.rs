@@ -58,7 +58,6 @@ pub struct Grades {
 }
 
 impl Grades {
-    /// Runs the benchmark and prints the results.
     pub fn run(&self, runtime: &Runtime) -> BenchResult<()> {
         print_line(&load_header());
         let mut lectern = Lectern::start(runtime)?;

@@ -34,7 +34,6 @@ const MB: f64 = 1e6;
 /// The average resident memory per node, in MB.
 #[derive(Clone, Copy, Debug)]
 pub struct Resident {
-    /// The total resident memory.
     pub total: f64,
     anonymous: f64,
     file_backed: f64,

@@ -4,7 +4,6 @@ use serde_json::{Map, Value, json};
 
 use crate::stats::{Stats, median, ratio};
 
-/// A performance target for one measurement.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Target {
     /// The ratio of Lectern's result to the reference must be at least this value.
@@ -97,12 +96,10 @@ impl Comparison {
         Self { base: self.other, other: None, ..self }
     }
 
-    /// Creates a comparison that has no target.
     pub fn untargeted(name: &'static str, unit: &'static str, ours: Option<f64>, other: Option<f64>) -> Self {
         Self { name, unit, target: None, ours, other, base: None, range: None, note: None }
     }
 
-    /// Adds a note to the row.
     #[must_use]
     pub fn with_note(self, note: &str) -> Self {
         Self { note: Some(note.into()), ..self }
@@ -163,7 +160,6 @@ pub fn json_line(comparisons: &[Comparison]) -> String {
     json!({ "ratios": ratios }).to_string()
 }
 
-/// Formats the comparisons as a table.
 pub fn table(comparisons: &[Comparison]) -> String {
     let head = format!(
         "{:<18} {:>5} {:>10} {:>10} {:>8} {:>12}   {:<10} met",

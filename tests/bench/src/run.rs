@@ -24,7 +24,6 @@ use crate::{BenchResult, load, machine, memory, pause, print_line, store, upload
 pub struct RunSize {
     /// How many times each load runs on each system. One such repetition is called a turn.
     turns: u32,
-    /// How long one turn lasts.
     pub turn_duration: Duration,
     /// How many times the leader is stopped with each signal (SIGKILL and SIGTERM).
     leader_stops: u32,

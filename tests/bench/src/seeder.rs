@@ -20,12 +20,10 @@ use prost::Message as _;
 use crate::BenchResult;
 use crate::system::NODES;
 
-/// The number of commands per write batch.
 const BATCH_SIZE: usize = 256;
 const CACHE_BYTES: usize = 256 << 20;
 const WRITE_BUFFER_BYTES: usize = 64 << 20;
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
-/// The number of students per roster import.
 const IMPORT_SIZE: usize = 5_000;
 /// A hash that matches no password. Users who have it can only authenticate with their tokens.
 const NO_PASSWORD: &str = "*";
@@ -186,7 +184,6 @@ impl Seeder {
 /// A signed-in student who can submit work.
 #[derive(Clone)]
 pub struct Person {
-    /// The student's username.
     pub username: String,
     /// The student's session token.
     pub token: Secret,
@@ -210,7 +207,6 @@ pub fn roster_request(course: &str, names: &[String]) -> v1::ImportRosterRequest
     }
 }
 
-/// Returns the state directory of a stopped node.
 fn state_dir(cluster: &Cluster, node: u32) -> BenchResult<PathBuf> {
     Ok(DataDir::lock(&cluster.data_dir(node))?.state(INITIAL_STATE))
 }

@@ -10,7 +10,6 @@ const DIGITS: u8 = 3;
 /// The highest latency that the histogram tracks: one minute.
 const MAX_LATENCY_US: u64 = 60_000_000;
 
-/// A failed call, with its error message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum CallFailure {
     /// There was no definite response, so the call may or may not have taken effect.
@@ -47,7 +46,6 @@ impl Stats {
         self.histogram.saturating_record(u64::try_from(latency.as_micros()).unwrap_or(MAX_LATENCY_US).max(1));
     }
 
-    /// Records a failed call.
     pub fn record_failure(&mut self, failure: CallFailure) {
         let message = match failure {
             CallFailure::Unknown(message) => {

@@ -8,7 +8,6 @@ use tokio::runtime::Runtime;
 use crate::BenchResult;
 use crate::caller::Caller;
 
-/// The number of nodes in each system.
 pub const NODES: u32 = 3;
 /// The number of connections shared by the clients of one load. This is a multiple of `NODES`, so that the connections
 /// are spread evenly over the nodes.
@@ -16,7 +15,6 @@ pub const CONNECTIONS: usize = 9;
 /// How long to wait for a node to start or for an election to finish.
 pub const READY_TIMEOUT: Duration = Duration::from_mins(1);
 
-/// The signal used to stop a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StopSignal {
     /// SIGKILL, which simulates a crash.

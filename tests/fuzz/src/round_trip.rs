@@ -3,7 +3,6 @@
 use std::fmt::{Debug, Display};
 use std::str::FromStr;
 
-/// Asserts that writing `value` and reading it back gives an equal value.
 pub(crate) fn assert_round_trip<T: Debug + PartialEq>(
     value: &T,
     read: impl Fn(&str) -> Option<T>,
@@ -13,7 +12,6 @@ pub(crate) fn assert_round_trip<T: Debug + PartialEq>(
     assert_eq!(read(&written).as_ref(), Some(value), "written as\n{written}");
 }
 
-/// If `text` parses, asserts that the parsed value round-trips.
 pub(crate) fn assert_round_trip_if_valid<T: Debug + PartialEq>(
     text: &str,
     read: impl Fn(&str) -> Option<T>,
@@ -24,7 +22,6 @@ pub(crate) fn assert_round_trip_if_valid<T: Debug + PartialEq>(
     }
 }
 
-/// If `text` parses as a `T`, asserts that the value round-trips through `Display`.
 pub(crate) fn assert_display_round_trip<T: Debug + Display + FromStr + PartialEq>(text: &str) {
     assert_round_trip_if_valid(text, |text| text.parse::<T>().ok(), T::to_string);
 }

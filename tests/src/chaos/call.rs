@@ -22,7 +22,6 @@ use crate::chaos::network::Addresses;
 use crate::chaos::round::lock;
 use crate::chaos::service::{Answer, Refusal};
 
-/// The default timeout for one attempt.
 const CALL_TIMEOUT: Duration = Duration::from_millis(1_500);
 const CONNECT_TIMEOUT: Duration = Duration::from_millis(500);
 /// The interval and timeout of HTTP/2 pings, which detect nodes that are paused or partitioned.

@@ -71,7 +71,6 @@ fn setup_failure(why: &str) -> ExitCode {
     ExitCode::from(2)
 }
 
-/// Waits until standard input is closed.
 async fn wait_for_stdin_close() {
     let (closed_tx, closed_rx) = oneshot::channel();
     std::thread::spawn(move || {

@@ -10,7 +10,6 @@ use crate::chaos::check::models::{UNPARSABLE, Version};
 use crate::chaos::network::Addresses;
 use crate::chaos::service::{Answer, Change, Query, ReadResult, Refusal, Service, WriteResult};
 
-/// The number of students in the course.
 const STUDENTS: u32 = 4;
 /// The slug of the course.
 pub const COURSE: &str = "chaos";

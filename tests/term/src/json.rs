@@ -18,7 +18,6 @@ pub(crate) fn descriptor(name: &str) -> MessageDescriptor {
 
 macro_rules! names {
     ($($variant:ident, $name:ident;)*) => {
-        /// The names of all commands.
         pub(crate) const COMMANDS: &[&str] = &[$(stringify!($name)),*];
 
         pub(crate) fn name(body: &Body) -> &'static str {

@@ -20,7 +20,6 @@ use crate::{Law, client, mistakes};
 /// The encoded response to a command, or its refusal.
 pub(crate) type Answer = Result<Vec<u8>, Refused>;
 
-/// The message of a refusal.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Refused(pub String);
 

@@ -53,7 +53,6 @@ impl Bug {
         }
     }
 
-    /// Returns true if the app doesn't react to `key`.
     pub(crate) fn ignores_key(self, key: &str) -> bool {
         match self {
             Self::NeverScrolls => ["shift-down", "pagedown", "down", "end"].contains(&key),

@@ -301,7 +301,6 @@ fn warnings(course: &v1::Course) -> [Option<String>; 2] {
     [state_warning, Some(course).filter(|course| is_nearly_full(course)).and_then(describe_storage)]
 }
 
-/// Splits an area into its first row and the rest.
 fn split_first_row(area: Rect) -> (Rect, Rect) {
     let row = Rect { height: area.height.min(1), ..area };
     (row, Rect { y: area.y + row.height, height: area.height - row.height, ..area })

@@ -17,7 +17,6 @@ pub const TEST_RESULTS_SCOPE: Scope =
 
 /// Replaces the current test results and grades with those of a finished rerun.
 pub const APPLY_RERUN: Action = Action::new("apply", &["ctrl-s"], "apply", "Use the new results and grades.").in_bar();
-/// Discards a rerun that was not applied.
 pub const DISCARD_RERUN: Action = Action::new("discard", &["x"], "discard", "Discard the new results.").in_bar();
 pub const UNDO_RERUN: Action = Action::new("undo", &["u"], "undo", "Restore the previous scores.").in_bar();
 const RERUNNING: Group =

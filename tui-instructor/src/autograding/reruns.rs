@@ -10,7 +10,6 @@ use super::get;
 use crate::grading::score_notes;
 use crate::rule_change::{self, Impact};
 
-/// How often to poll the progress of a rerun.
 pub const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// What the staff are told after asking to test one attempt again.
@@ -23,7 +22,6 @@ pub struct RerunStatus {
     pub version: u32,
     /// The number of runners that are working.
     pub runners: u32,
-    /// The rerun, if there is one.
     pub rerun: Option<v1::Rerun>,
     /// What applying it does to grades. Only set if it is ready.
     pub impact: Option<Impact>,
@@ -31,10 +29,8 @@ pub struct RerunStatus {
     pub left_alone: Option<String>,
 }
 
-/// How far a rerun has got.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RerunPhase {
-    /// There is no rerun.
     None,
     /// The tests changed before it was applied.
     Outdated,
@@ -48,7 +44,6 @@ pub enum RerunPhase {
 }
 
 impl RerunStatus {
-    /// Returns how far the rerun has got.
     pub fn phase(&self) -> RerunPhase {
         match &self.rerun {
             None => RerunPhase::None,

@@ -106,7 +106,6 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
     lines
 }
 
-/// Converts a trial run to JSON.
 pub fn to_json(trial: &v1::Trial) -> Value {
     json!({
         "state": json::enum_name(trial.state().as_str_name(), "CHECK_STATE"),

@@ -15,21 +15,16 @@ pub const REQUESTS: Action = Action::new(
     "Show the requests for extensions, late work and regrades in the selected course.",
 )
 .in_bar();
-/// Opens the regrade requests, without the other requests.
 pub const REGRADES_ONLY: Action = Action { bar: false, help: "Show only the regrade requests.", ..REGRADES };
 pub const WAITING: Action =
     Action::new("waiting", &["w"], "to grade", "Show work to grade in all your courses.").in_bar();
 pub const HELP_QUEUE: Action =
     Action::new("help-queue", &["o"], "queue", "Go to the students who are waiting for help.").in_bar();
-/// Takes the selected outage off the list of tasks.
 pub const DISMISS: Action =
     Action::new("dismiss", &["m"], "dismiss", "Dismiss the selected outage without extending dates.").in_bar();
-/// Lists all accounts. For administrators only.
 pub const ACCOUNTS: Action = Action::new("accounts", &["A"], "accounts", "Show all accounts (administrators).");
-/// Opens the audit log of the server. For administrators only.
 pub const ALL_AUDIT: Action =
     Action::new("audit", &["U"], "audit", "Show the audit log of the server (administrators).");
-/// Lists all courses. For administrators only.
 pub const ALL_COURSES: Action = Action::new("all-courses", &["L"], "all courses", "Show all courses (administrators).");
 pub const NEW_COURSE: Action = Action::new("new-course", &["a"], "new course", "Create a course.");
 pub const COPY_COURSE: Action = Action::new(
@@ -39,7 +34,6 @@ pub const COPY_COURSE: Action = Action::new(
     "Copy the selected course for another term and move its dates. You see the new dates first.",
 );
 pub const SIGN_OUT: Action = Action::new("sign-out", &["O"], "sign out", "Sign out on this device.");
-/// Opens the calendar.
 pub const CALENDAR: Action = Action { keys: &["c", "D"], ..calendar::CALENDAR };
 const HOME: Group = Group {
     name: "home",

@@ -29,7 +29,6 @@ const LABEL_WIDTH: usize = 11;
 #[derive(Clone, Debug, PartialEq)]
 pub struct Task {
     pub course: String,
-    /// The assignment that the task is about, if any.
     pub assignment: Option<v1::Assignment>,
     kind: Kind,
     count: u32,
@@ -90,7 +89,6 @@ impl Task {
         }
     }
 
-    /// Returns the key that identifies the task in its table.
     pub fn key(&self) -> String {
         let subject = self.notification_id().or(self.assignment.as_ref().map(|it| &*it.slug));
         format!("{}/{}/{:?}", self.course, subject.unwrap_or_default(), self.kind)
@@ -178,7 +176,6 @@ fn of_outage(notice: &v1::Notification, assignments: Option<&[v1::Assignment]>) 
     }
 }
 
-/// Creates the empty table of tasks.
 pub fn table() -> Table<Task> {
     let line = |task: &Task, ctx: &RenderContext| {
         let style = if task.kind < Kind::Grade { ctx.theme.warn } else { ctx.theme.accent };

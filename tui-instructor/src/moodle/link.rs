@@ -60,7 +60,6 @@ struct Saved {
     tool: Option<Tool>,
 }
 
-/// The place of a course's link.
 struct LinkFile {
     slug: String,
     path: PathBuf,
@@ -263,7 +262,6 @@ impl Change for Link {
     }
 }
 
-/// Reads a file of certificates.
 pub fn read_certificates(path: &Path) -> Result<Certificates> {
     Certificates::parse(&read_regular(path, MAX_FILE_BYTES)?)
         .map_err(|error| Error::local_file(format!("{}: {error}", path.display())))

@@ -15,7 +15,6 @@ use lectern_proto::v1::{self, EventKind};
 use crate::grading::regrades::RegradeRequests;
 use crate::ui::labels;
 
-/// What a student asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Kind {
     Extension,
@@ -94,7 +93,6 @@ impl Request {
         }
     }
 
-    /// Returns the key that identifies the request in its course.
     fn key(&self) -> String {
         match self {
             Self::Extension(it) => format!("extension {} {}", it.assignment_slug, labels::username(self.student())),

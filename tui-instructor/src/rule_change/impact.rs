@@ -50,7 +50,6 @@ impl Impact {
         self.down > 0 || self.frozen > 0 || !self.warnings.is_empty()
     }
 
-    /// Returns true if any assignment score changes.
     pub fn changes_scores(&self) -> bool {
         self.up > 0 || self.down > 0
     }
@@ -147,7 +146,6 @@ impl Impact {
         letters.chain(scores).chain(hidden).chain(totals).collect()
     }
 
-    /// Converts the impact to JSON.
     pub fn to_json(&self) -> Value {
         let score = |it: &v1::ScoreChange| {
             json!({

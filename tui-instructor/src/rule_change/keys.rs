@@ -2,11 +2,8 @@
 
 use lectern_tui_kit::action::{Action, Group, ROWS, Scope};
 
-/// Answers yes to a question about a change of rules.
 pub const ANSWER_YES: Action =
     Action::new("answer-yes", &["y"], "yes", "Save the change, and accept the offer.").in_bar();
-/// Answers no to a question about a change of rules.
 pub const ANSWER_NO: Action = Action::new("answer-no", &["n"], "no", "Answer no to the offer.").in_bar();
 const ANSWERS: Group = Group { name: "consent", title: "Effect on grades", actions: &[ANSWER_YES, ANSWER_NO] };
-/// Key bindings for the question about a change of rules.
 pub const CONSENT_SCOPE: Scope = Scope { name: "consent", title: "Effect on grades", groups: &[&ANSWERS, &ROWS] };

@@ -30,7 +30,6 @@ pub struct Question {
     pub impact: Option<Impact>,
 }
 
-/// The answer to a [`Question`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Answer {
     Yes,
@@ -97,7 +96,6 @@ impl User<'_> {
         !matches!(self, Self::Absent)
     }
 
-    /// Asks a question and waits for the answer.
     pub async fn ask(&self, question: Question) -> Result<Answer> {
         match self {
             Self::Absent => Ok(Answer::No),

@@ -78,7 +78,6 @@ macro_rules! rule_writes {
             }
         }
 
-        /// Returns the course that the write belongs to.
         pub fn course(write: &Request) -> &str {
             match write {
                 $(Request::$name(request) => &request.course,)*

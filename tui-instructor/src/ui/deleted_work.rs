@@ -15,7 +15,6 @@ pub fn describe_work(preview: &v1::PreviewDeletionResponse) -> String {
     format!("{submissions} and {} ({})", text::count(preview.threads, "thread", "threads"), text::size(preview.bytes))
 }
 
-/// Converts the preview of a deletion to JSON.
 pub fn preview_json(preview: &v1::PreviewDeletionResponse) -> Value {
     json!({
         "submissions": preview.submissions, "threads": preview.threads, "students": preview.people, "bytes": preview.bytes,

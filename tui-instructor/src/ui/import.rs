@@ -65,7 +65,6 @@ pub struct Preview<C> {
     pub change: C,
     /// The outcome for each row.
     pub rows: Vec<v1::ImportRow>,
-    /// The totals.
     pub counts: Counts,
 }
 

@@ -61,12 +61,10 @@ pub fn require_some(rows: &[v1::ImportRow]) -> Result<()> {
     }
 }
 
-/// Returns true if the server refused the row.
 pub fn is_refused(row: &v1::ImportRow) -> bool {
     row.action() == ImportAction::Refused
 }
 
-/// Converts a refused row into a `BadRow`.
 pub fn refused_row(row: &v1::ImportRow) -> BadRow {
     BadRow { location: format!("line {} ({})", row.line, row.subject), message: row.message.clone() }
 }
@@ -114,7 +112,6 @@ pub fn show_import(
     })
 }
 
-/// Converts the notes about imported files to a JSON array.
 pub fn notes_to_json(notes: &[Note]) -> Value {
     let note = |note: &Note| {
         json!({

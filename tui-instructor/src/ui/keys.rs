@@ -85,7 +85,6 @@ pub const PAGE_RIGHT: Action = Action::new("page-right", &["]"], "page right", "
 pub const NEXT_PANEL: Action = Action::new("next-panel", &["tab"], "next panel", "Go to the next panel.");
 pub const LEFT: Action = Action::new("left", &["h", "left"], "previous column", "Move left.");
 pub const RIGHT: Action = Action::new("right", &["l", "right"], "next column", "Move right.");
-/// Gives the selected student different dates or more attempts, or excuses the student from the assignment.
 pub const OVERRIDE: Action = Action::new(
     "override",
     &["o"],
@@ -95,7 +94,6 @@ pub const OVERRIDE: Action = Action::new(
 .in_bar();
 pub const EXPLAIN_GRADE: Action =
     Action::new("explain", &["W"], "explain grade", "Show how the student's course grade is calculated.");
-/// Permanently deletes the selected course. A course with submissions is completed instead.
 pub const DELETE_COURSE: Action = Action::new(
     "delete-course",
     &["X"],

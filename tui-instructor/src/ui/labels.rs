@@ -95,7 +95,6 @@ pub fn labelled_value(label: &str, value: impl Into<String>, ctx: &RenderContext
     Line::from(vec![Span::styled(text::pad(label, 11, ""), ctx.theme.dim), Span::raw(value.into())])
 }
 
-/// Appends the number of selected rows to a heading, if any are selected.
 pub fn with_selected(heading: &str, selected: usize) -> String {
     if selected == 0 { heading.to_owned() } else { format!("{heading}: {selected} selected") }
 }

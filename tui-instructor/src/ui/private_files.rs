@@ -20,7 +20,6 @@ use crate::app::{Cx, FormScreen, Job};
 #[derive(Clone, Debug, PartialEq)]
 pub struct SaveFile {
     pub path: PathBuf,
-    /// Its contents.
     pub bytes: Vec<u8>,
 }
 

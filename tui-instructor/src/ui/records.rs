@@ -106,7 +106,6 @@ mod tests {
     }
 }
 
-/// A course's enrolments.
 pub type Roster = All<v1::ListEnrollmentsRequest>;
 
 #[derive(Clone, Debug, PartialEq)]

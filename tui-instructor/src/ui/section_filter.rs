@@ -81,7 +81,6 @@ impl<R: 'static> SectionFilter<R> {
     }
 }
 
-/// Adds a section's name to a heading.
 pub fn with_section(heading: &str, section: Option<&str>) -> String {
     match section.map(text::clean) {
         None => heading.to_owned(),

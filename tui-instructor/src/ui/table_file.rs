@@ -22,7 +22,6 @@ pub enum Export {
     FinalGrades,
     /// One assignment's scores by question or criterion.
     Scores,
-    /// The audit trail.
     Audit,
     /// One-time codes.
     Codes,

@@ -83,7 +83,6 @@ impl<T: Clone> ExternalEdit<T> {
         }
     }
 
-    /// Returns true while the text is being saved.
     pub fn is_saving(&self) -> bool {
         self.saving.is_running()
     }

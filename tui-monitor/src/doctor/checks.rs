@@ -26,7 +26,6 @@ const MAX_TIME_AHEAD_MS: i64 = 60_000;
 /// A node needs this much free space to start.
 const MIN_FREE_BYTES: u64 = 128 << 20;
 
-/// Runs all checks.
 pub(super) fn all(facts: &Facts) -> Vec<Finding> {
     type Check = fn(&Facts, &mut Report) -> String;
     let checks: [(&str, Check); 8] = [

@@ -213,7 +213,6 @@ impl Live {
         candidates.max_by_key(|endpoint| (endpoint.is_reachable(), endpoint.answered_at_ms))
     }
 
-    /// Returns all polled addresses.
     pub fn addresses(&self) -> impl Iterator<Item = &str> {
         self.endpoints.keys().map(String::as_str)
     }

@@ -52,7 +52,6 @@ impl Model {
         self
     }
 
-    /// Sets whether the cluster is the demo's.
     #[must_use]
     pub fn with_demo(mut self, is_demo: bool) -> Self {
         self.is_demo = is_demo;
@@ -94,7 +93,6 @@ impl Model {
         self.live.record_answer(answer, at_ms)
     }
 
-    /// Records the result of `doctor`.
     pub fn record_findings(&mut self, checkup: Result<Checkup, Failure>) {
         self.live.queue = checkup.as_ref().map_or(Queue::Unknown, |checkup| checkup.queue);
 

@@ -6,7 +6,6 @@ use lectern_proto::v1::{self, NodeStatus};
 
 use super::live::{Endpoint, Live};
 
-/// A row of the node table.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Row {
     /// The node's number, or `None` if the address has never responded.
@@ -28,7 +27,6 @@ pub struct Row {
     pub status: Option<NodeStatus>,
     /// The number of committed entries that the node has not applied yet, if known.
     pub behind: Option<u64>,
-    /// When the node last responded.
     pub answered_at_ms: Option<i64>,
     /// The round-trip time of the latest response, in microseconds.
     pub round_trip_us: Option<u64>,

@@ -123,7 +123,6 @@ pub fn lines(live: &Live, with_remedies: bool, width: u16, ctx: &RenderContext) 
     lines
 }
 
-/// The screen with all findings and their remedies.
 #[derive(Default)]
 pub struct FindingsScreen {
     scroll: Scroll,

@@ -26,7 +26,6 @@ pub const SCOPE: Scope = Scope { name: "node", title: "One node", groups: &[&ONE
 const LABEL_WIDTH: usize = 14;
 /// The minimum screen width for showing the node's details in two columns.
 const MIN_TWO_COLUMN_WIDTH: u16 = 72;
-/// The maximum number of events shown.
 const MAX_EVENTS: usize = 50;
 /// The height of the round-trip chart, in lines.
 const CHART_HEIGHT: u16 = 5;
@@ -40,7 +39,6 @@ pub struct NodeScreen {
 }
 
 impl NodeScreen {
-    /// Creates the screen for the node with the given row key.
     pub fn new(key: String) -> Self {
         Self { key, scroll: Scroll::default(), orders: CommandFlow::default() }
     }

@@ -29,7 +29,6 @@ pub const REMOVE: Action =
 pub const MEMBERSHIP: Group =
     Group { name: "membership", title: "For operators", actions: &[TRANSFER, DRAIN, RESTORE, REMOVE] };
 
-/// Returns the node command that an action triggers, if any.
 pub fn command_of(action: &Action) -> Option<NodeCommand> {
     match *action {
         TRANSFER => Some(NodeCommand::Transfer),

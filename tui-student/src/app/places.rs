@@ -32,7 +32,6 @@ const UNREAD: &str = "unread";
 /// The data that only the menu loads.
 #[derive(Debug, Default)]
 pub struct MenuCache {
-    /// The materials by course.
     materials: BTreeMap<String, Vec<v1::Material>>,
     /// The text of each material's first page, keyed by the name of its `Place`. The text is empty while loading.
     first_pages: BTreeMap<String, String>,

@@ -21,13 +21,11 @@ use crate::courses::AssignmentList;
 use crate::quizzes::screen::QuizScreen;
 use crate::ui::labels;
 
-/// Lists the assignments of a course.
 pub struct Assignments {
     course: String,
 }
 
 impl Assignments {
-    /// Creates the list for the course with this slug.
     pub fn new(course: &str) -> Self {
         Self { course: course.into() }
     }

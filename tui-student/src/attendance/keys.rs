@@ -2,5 +2,4 @@
 
 use lectern_tui_kit::action::{EDITING, FORM, Scope};
 
-/// The form for a room code.
 pub const ATTEND_SCOPE: Scope = Scope { name: "attend", title: "Checking in", groups: &[&FORM, &EDITING] };

@@ -53,7 +53,6 @@ fn heading(announcement: &v1::Announcement, ctx: &RenderContext) -> String {
     format!("{}, {time}: {}", kind(announcement), announcement.title)
 }
 
-/// Shows the announcements in full.
 pub struct AnnouncementsScreen {
     sittings: Vec<Sitting>,
     scroll: Scroll,

@@ -77,7 +77,6 @@ fn discuss(effect: discussion::Effect) -> Effect {
 }
 
 impl Chat {
-    /// Creates an empty chat.
     pub fn new(demo_tutor: Option<OsString>) -> Self {
         Self {
             subject: Subject::default(),

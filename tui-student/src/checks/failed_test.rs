@@ -14,7 +14,6 @@ use lectern_proto::v1;
 const MAX_FILE_BYTES: u64 = 256 << 10;
 /// The maximum number of files whose content is read.
 const MAX_FILES: usize = 40;
-/// The maximum size of a thread's title, in bytes.
 const MAX_TITLE_BYTES: usize = 100;
 /// If a student submits text instead of files, the tests receive the text in a file with this name.
 const TEXT_FILE: &str = "submission.txt";

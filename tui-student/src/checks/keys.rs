@@ -4,7 +4,6 @@ use lectern_tui_kit::action::{Action, Group, READER_MOVES, Scope};
 
 use crate::ui::keys::HELP_QUEUE;
 
-/// Sends a failed test and the student's code to the tutor.
 pub const ASK_TUTOR_ABOUT_TEST: Action =
     Action::new("ask", &["a"], "ask the tutor", "Ask the tutor, with the test's result and your code.").in_bar();
 pub const ASK_STAFF_ABOUT_TEST: Action =
@@ -22,7 +21,6 @@ pub const STEP_BACK: Action =
     Action::new("step-back", &["left", "h", "up", "k"], "step back", "Go to the previous step.").in_bar();
 pub const STEP_FORWARD: Action =
     Action::new("step", &["right", "l", "down", "j"], "step", "Go to the next step.").in_bar();
-/// Goes to the next step of a trace that is not inside a call.
 pub const STEP_OVER: Action =
     Action::new("step-over", &["o"], "step over", "Go to the next step, and skip the functions that this line calls.")
         .in_bar();

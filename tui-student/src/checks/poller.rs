@@ -11,7 +11,6 @@ use crate::app::model::AssignmentRef;
 use crate::app::program::Student;
 use crate::checks::TestResults;
 
-/// The delay between polls of an unfinished check, in milliseconds.
 const POLL_INTERVAL_MS: u64 = 1_500;
 
 /// Loads a check (a run of the automatic tests) for a screen, and keeps reloading the check until the tests have

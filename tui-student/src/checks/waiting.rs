@@ -10,7 +10,6 @@ use lectern_proto::v1;
 
 use super::has_failed_test;
 
-/// How often to poll for a check's result.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// How long to wait for a check's result after submitting from a terminal.
 const RESULT_TIMEOUT: Duration = Duration::from_secs(10);

@@ -17,7 +17,6 @@ use crate::app::model::Model;
 use crate::app::program::Student;
 use crate::courses::CourseDetails;
 
-/// Shows a course's syllabus as rendered Markdown.
 pub struct SyllabusScreen {
     slug: String,
     course: Live<CourseDetails>,

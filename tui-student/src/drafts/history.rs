@@ -23,7 +23,6 @@ pub struct History {
 }
 
 impl History {
-    /// Creates the version list for an assignment's draft.
     pub fn new(assignment_ref: AssignmentRef) -> Self {
         Self { assignment_ref }
     }

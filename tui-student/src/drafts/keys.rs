@@ -4,7 +4,6 @@ use lectern_tui_kit::action::{Action, EDITING, Group, LIST, READER_MOVES, Scope}
 
 pub const SUBMIT_DRAFT: Action =
     Action::new("hand-in", &["ctrl-s"], "submit …", "Review and submit this text.").in_bar().in_text();
-/// Edits the draft in the user's external editor.
 pub const EXTERNAL_EDITOR: Action =
     Action::new("external-editor", &["e", "alt-e", "ctrl-e"], "editor", "Write in your own editor ($VISUAL, $EDITOR).")
         .in_bar()
@@ -16,14 +15,12 @@ pub const SHOW_VERSIONS: Action = Action::new(
     "Read earlier versions of this draft, and those of your other devices.",
 )
 .in_text();
-/// Resumes typing in the draft editor.
 pub const TYPE: Action = Action::new("type", &["enter", "i"], "type", "Continue typing.").in_bar();
 pub const DRAFT: Group =
     Group { name: "draft", title: "A draft", actions: &[SUBMIT_DRAFT, EXTERNAL_EDITOR, SHOW_VERSIONS, TYPE] };
 /// Replaces the editor's text with the version being viewed.
 pub const USE_VERSION: Action =
     Action::new("take", &["enter"], "restore", "Restore this version. You can undo that.").in_bar();
-/// The actions available while viewing another version of a draft.
 pub const VERSION: Group = Group { name: "version", title: "Another version", actions: &[USE_VERSION] };
 pub const DRAFT_SCOPE: Scope = Scope { name: "draft", title: "Draft", groups: &[&DRAFT, &EDITING] };
 

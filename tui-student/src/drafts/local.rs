@@ -21,12 +21,10 @@ use crate::app::model::AssignmentRef;
 /// saved. The restored cluster may lack the real base revision, or may use that revision number for different text.
 pub const LOST_REVISION: u64 = u64::MAX;
 
-/// The local copy of a draft.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LocalDraft {
     /// The user who wrote the draft.
     pub username: String,
-    /// The draft's full text.
     pub text: String,
     /// The server revision that the text is based on, or 0 if there is none yet.
     pub base: u64,

@@ -23,7 +23,6 @@ use crate::app::model::AssignmentRef;
 /// Identifies a version of a draft on the server. The latest revision is never identified this way.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum OtherVersion {
-    /// The revision with this number.
     Revision(u64),
     /// The text that the student wrote before joining a team.
     BeforeTeam,

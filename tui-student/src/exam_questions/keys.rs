@@ -2,7 +2,6 @@
 
 use lectern_tui_kit::action::{Action, Group, LIST, Scope};
 
-/// Asks the staff during an attempt, or opens their answer.
 pub const ASK_STAFF: Action =
     Action::new("ask-staff", &["f6"], "ask staff", "Ask the staff privately, or read their answer.").in_bar().in_text();
 pub const ASK_AGAIN: Action = Action::new("ask", &["a"], "ask", "Ask the staff another question.").in_bar();

@@ -22,7 +22,6 @@ pub const EXPLAIN_GRADE: Action = Action::new(
 )
 .in_bar();
 pub const GRADES: Group = Group { name: "grades", title: "Grades", actions: &[WHAT_IF, CLEAR_WHAT_IF, EXPLAIN_GRADE] };
-/// Requests a regrade, or shows the reply to the request.
 pub const REGRADE: Action =
     Action::new("regrade", &["r"], "regrade …", "Ask for a regrade of the selected criterion, or read the answer.")
         .in_bar();

@@ -36,7 +36,6 @@ const MIN_SCALE_WIDTH: u16 = 30;
 /// In a lower pane, the bar would push the grade itself out of view.
 const MIN_HEIGHT_FOR_SCALE: u16 = 6;
 
-/// A row of the grades table.
 #[derive(Clone, Debug, PartialEq)]
 struct Row {
     mine: v1::MyGrade,
@@ -56,7 +55,6 @@ pub struct GradesTab {
 }
 
 impl GradesTab {
-    /// Creates the tab for the course with the given slug.
     pub fn new(course: &str) -> Self {
         let list = LiveTable::with_rows(MyGrades::of(course), table(), "your grades", rows);
         Self {

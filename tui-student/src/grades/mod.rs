@@ -21,14 +21,12 @@ use lectern_proto::v1::EventKind;
 
 use crate::app::model::AssignmentRef;
 
-/// The server events that can change the student's grades.
 const GRADE_EVENTS: &[EventKind] =
     &[EventKind::Assignment, EventKind::Course, EventKind::Grade, EventKind::Grading, EventKind::Submission];
 
 /// The state of the student's work, by assignment slug.
 pub type WorkStates = BTreeMap<String, v1::MySubmissionState>;
 
-/// The student's grades in a course.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Grades {
     /// One grade per assignment.

@@ -8,7 +8,6 @@ use crate::ui::keys::{HELP_QUEUE, TESTS, TUTOR_KEY};
 pub const NEXT_SECTION: Action = Action::new("next-section", &["tab"], "next panel", "Go to the next panel.");
 pub const PREVIOUS_SECTION: Action =
     Action::new("previous-section", &["shift-tab"], "previous panel", "Go to the previous panel.");
-/// Opens the outbox, which lists the submissions queued on this machine.
 pub const OUTBOX: Action = Action::new("outbox", &["Q"], "outbox", "Show unsent work that is queued on this machine.");
 pub const LOST_WORK: Action = Action::new(
     "lost-work",

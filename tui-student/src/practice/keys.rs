@@ -16,7 +16,6 @@ pub const TUTOR_STYLE: Action = Action::new(
 pub const MASTERY: Group = Group { name: "mastery", title: "What you can do", actions: &[PRACTISE_ANY, TUTOR_STYLE] };
 pub const SUBMIT_ANSWER: Action =
     Action::new("give", &["enter", "ctrl-s"], "answer", "Answer, and see the right answer.").in_bar().in_text();
-/// Selects an option in a practice question without submitting the answer.
 pub const SELECT_OPTION: Action =
     Action::new("mark", &["space"], "pick or type", "Select the option under the cursor, or type.").in_bar();
 pub const REVEAL_ANSWER: Action =
@@ -24,7 +23,6 @@ pub const REVEAL_ANSWER: Action =
         .in_bar();
 pub const NEXT_PRACTICE: Action =
     Action::new("next", &["n"], "next", "Go to the next question, or start the next round.");
-/// Starts another round in the topic of the round that has ended.
 pub const SAME_TOPIC: Action =
     Action::new("same-topic", &["m"], "more of this topic", "After a round, practise the same topic again.").in_bar();
 pub const OPEN_PASSAGE: Action =

@@ -87,7 +87,6 @@ impl Listing<Student> for Keys {
     }
 }
 
-/// Asks for a public key.
 pub(crate) fn add_form() -> FormScreen<Student> {
     let form = Form::new([Field::text("key", "Key").required()]);
     let screen = FormScreen::new("Add an ssh key", "the key", form, |form| {

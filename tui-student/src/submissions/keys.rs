@@ -16,7 +16,6 @@ pub const ATTEMPT: Group = Group { name: "attempt", title: "An attempt", actions
 pub const ATTEMPT_SCOPE: Scope =
     Scope { name: "attempt", title: "Attempt", groups: &[&ATTEMPT, &material::FILES, &LIST] };
 
-/// Copies the path of a lost submission's receipt.
 pub const COPY_RECEIPT_PATH: Action =
     Action::new("copy-path", &["y"], "copy path", "Copy the path of the receipt, to send it to the staff.").in_bar();
 const LOST: Group = Group { name: "lost", title: "Lost work", actions: &[COPY_RECEIPT_PATH] };

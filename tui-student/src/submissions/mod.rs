@@ -34,13 +34,11 @@ pub struct Attempts {
 }
 
 impl Attempts {
-    /// Returns true if there is more than one attempt to choose from.
     pub fn has_multiple(&self) -> bool {
         self.attempts.len() > 1
     }
 }
 
-/// Reads the student's attempts at an assignment.
 #[derive(Clone, Debug, PartialEq)]
 pub struct MyAttempts(pub AssignmentRef);
 

@@ -30,7 +30,6 @@ pub struct Attempt {
 }
 
 impl Attempt {
-    /// Creates the screen for a submission that is already loaded.
     pub fn new(assignment_ref: AssignmentRef, submission: v1::Submission) -> Self {
         let mut contents = table();
         contents.set_rows(Document::all(&submission));

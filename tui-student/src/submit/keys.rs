@@ -21,14 +21,12 @@ pub const ADD_FILES: Action = Action::new("add-files", &["a", "f"], "add files",
 pub const ADD_DRAFT: Action =
     Action::new("add-draft", &["d"], "with draft", "Include or leave out the text of your draft.").in_bar();
 pub const NOTE: Action = Action::new("note", &["e"], "note", "Write a note to the grader.").in_bar();
-/// Toggles whether the submission includes junk such as `node_modules`.
 pub const TOGGLE_JUNK: Action =
     Action::new("junk", &["."], "junk files", "Leave out or include `node_modules`, caches and editors' files.");
 pub const SUBMISSION: Group =
     Group { name: "hand-in", title: "Submitting", actions: &[SUBMIT, ADD_FILES, ADD_DRAFT, NOTE, TOGGLE_JUNK] };
 pub const CONFIRM_FILES: Action =
     Action::new("take", &["ctrl-s"], "choose", "Choose the marked files, or else the selected one.").in_bar();
-/// Picks a whole directory, except for its ignored files.
 pub const CONFIRM_DIRECTORY: Action = Action::new(
     "take-directory",
     &["D"],

@@ -36,7 +36,6 @@ pub struct SubmitRequest {
     pub allowed_extensions: Vec<String>,
 }
 
-/// A file selected for submission.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PickedFile {
     /// The file's name in the submission.
@@ -47,7 +46,6 @@ pub struct PickedFile {
 /// The result of scanning the paths selected for submission.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct PickedFiles {
-    /// The files that were found.
     pub files: Vec<PickedFile>,
     /// Whether the files are submitted as a directory.
     pub directory: bool,
@@ -92,7 +90,6 @@ pub enum Progress {
         /// Whether the assignment had already closed.
         after_lock: bool,
     },
-    /// The files are being uploaded.
     Uploading {
         /// The number of bytes uploaded so far.
         done: u64,

@@ -17,7 +17,6 @@ pub struct Teams {
     pub teams: Vec<v1::Team>,
 }
 
-/// Reads a team set and its teams.
 #[derive(Clone, Debug, PartialEq)]
 pub struct TeamsOfSet {
     pub course: String,

@@ -27,7 +27,6 @@ pub struct TeamSignUp {
 }
 
 impl TeamSignUp {
-    /// Creates the list for a course's team set.
     pub fn new(course: &str, set: &str) -> Self {
         Self { course: course.into(), set: set.into(), change: Ticket::default() }
     }

@@ -44,7 +44,6 @@ use crate::ui::source::Document;
 use crate::workbench::{FolderChange, FolderPaths, LocalTests, RemoteTests, StartFolder, UpdateStarter, WorkingFolder};
 use crate::{practice, quizzes, workbench};
 
-/// How the fake server responds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ServerMode {
     /// Never responds, so requests stay pending.
@@ -60,7 +59,6 @@ pub enum ServerMode {
 pub const SERVER_MODES: [ServerMode; 4] =
     [ServerMode::Silent, ServerMode::Empty, ServerMode::Ready, ServerMode::Failing];
 
-/// Returns the error for an unreachable cluster.
 pub fn unreachable() -> Failure {
     Failure {
         message: "the cluster cannot be reached: 127.0.0.1:7600: connection refused".into(),

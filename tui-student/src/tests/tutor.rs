@@ -33,7 +33,6 @@ pub fn message(number: u32, body: &str, tutor: Option<v1::TutorAnswer>) -> v1::T
     v1::ThreadMessage { number, body: body.into(), tutor, author, created_at_ms: NOW_MS, ..Default::default() }
 }
 
-/// Returns the thread effect inside `effect`, if there is one.
 pub fn thread_effect(effect: &Effect) -> Option<&discussion::Effect> {
     match effect {
         Effect::Shared(shared::Effect::Discussion(effect)) => Some(effect),

@@ -45,7 +45,6 @@ pub const NEXT_COMMENT: Action =
 pub const PREVIOUS_COMMENT: Action =
     Action::new("previous-comment", &["["], "previous comment", "Go to the previous comment.");
 pub const COMMENTS: Group = Group { name: "comments", title: "Comments", actions: &[NEXT_COMMENT, PREVIOUS_COMMENT] };
-/// Copies an attempt's number, time and digests to the clipboard.
 pub const COPY: Action =
     Action::new("copy", &["y"], "copy checksums", "Copy attempt, time and checksums to the clipboard.").in_bar();
 pub const ATTEMPT_TEXT_SCOPE: Scope =

@@ -24,7 +24,6 @@ pub const QUEUED: &str = "is queued here, NOT submitted. Keep this app open, and
 /// The status label of a late-work request that the staff haven't decided yet.
 const LATE_WORK_PENDING: &str = "pending";
 
-/// The status label of a quiz in progress.
 const IN_PROGRESS: &str = "in progress";
 
 /// Shown instead of the description until an assignment opens.

@@ -5,7 +5,6 @@ use lectern_tui_kit::text;
 use ratatui::layout::Rect;
 use ratatui::text::Span;
 
-/// The minimum width for two columns of panels.
 const MIN_TWO_COLUMN_WIDTH: u16 = 76;
 /// The minimum height that stacked panels can share. In fewer rows, their frames would leave nothing to read.
 const MIN_SHARED_HEIGHT: u16 = 12;

@@ -29,9 +29,7 @@ pub struct Piped {
 /// The kind of work found on standard input.
 #[derive(Debug)]
 pub enum Content {
-    /// The text of the submission.
     Text(String),
-    /// A single file.
     File(LocalFile),
     /// An archive, unpacked into this folder.
     Folder(PathBuf),

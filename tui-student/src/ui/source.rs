@@ -65,7 +65,6 @@ impl Document {
         if let Self::File(file, _) = self { Some(file) } else { None }
     }
 
-    /// Returns the number of line comments.
     pub fn comment_count(&self) -> usize {
         match self {
             Self::Text(source) => source.comments.len(),
@@ -152,12 +151,10 @@ impl SourceView {
         self.reveals_comment.set(true);
     }
 
-    /// Scrolls with the mouse wheel.
     pub fn mouse(&mut self, event: MouseEvent) {
         self.scroll.mouse(event);
     }
 
-    /// Draws the document.
     pub fn view(&self, area: Rect, canvas: &mut Canvas<'_>) {
         let Some(area) = placeholders::draw_load_state(self.source.remote(), "the file", area, canvas) else { return };
         let (Some(source), Some(document)) = (self.source.value(), &self.document) else { return };
@@ -218,7 +215,6 @@ fn add_comment(rows: &mut Rows, comment: &v1::LineComment, prefix: &str, indent:
     }
 }
 
-/// The screen that shows one document of an attempt.
 pub struct SourceScreen {
     document: Document,
     view: SourceView,

@@ -7,7 +7,6 @@ use crate::exams::keys::TIMED;
 use crate::quizzes::keys::DURING_AN_ATTEMPT;
 use crate::ui::keys::{HELP_QUEUE, NEXT_PANEL, START};
 
-/// Opens a file of the working folder in the user's editor.
 pub const EDIT_FILE: Action = Action::new(
     "edit",
     &["e"],

@@ -12,7 +12,6 @@ use serde_json::{Value, json};
 use crate::model::fences::{self, strip_invisible};
 use crate::model::request::{self, Model};
 
-/// The number of wrong options per question.
 const WRONG_OPTIONS: usize = 3;
 /// The maximum lengths of a question and of an option.
 const MAX_QUESTION_BYTES: usize = 500;

@@ -46,9 +46,7 @@ pub struct Tutor {
     translations: Mutex<translation::Cache>,
 }
 
-/// The interval between requests that keep the model loaded.
 const KEEP_LOADED_INTERVAL: Duration = Duration::from_mins(5);
-/// The retry interval when loading the model fails.
 const LOAD_RETRY_INTERVAL: Duration = Duration::from_secs(30);
 /// The most messages that are translated for one answer. After a restart, a chat's earlier messages aren't cached.
 const MAX_TRANSLATIONS: usize = 3;

@@ -315,7 +315,6 @@ fn describe_request_error(error: &reqwest::Error) -> String {
     format!("{summary}: {cause}")
 }
 
-/// Converts an HTTP error response into an `End`.
 async fn end_from_error_response(response: reqwest::Response, deadline: Instant) -> End {
     let status = response.status();
     let is_busy = retry::is_busy(&response);

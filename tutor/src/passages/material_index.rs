@@ -28,7 +28,6 @@ use super::sections;
 use super::semantic_ranker::{Ranking, SemanticRanker};
 use crate::task::Vocabulary;
 
-/// The number of rows to request per page.
 pub(crate) const PAGE_SIZE: u32 = 500;
 
 /// How long to wait before retrying a file that no node could read.

@@ -90,7 +90,6 @@ pub(crate) fn join_pages(passage: &Passage) -> String {
     text
 }
 
-/// Returns the length of the longest run of backticks.
 fn longest_backtick_run(text: &str) -> usize {
     text.split(|c| c != '`').map(str::len).max().unwrap_or_default()
 }

@@ -22,7 +22,6 @@ const TIME_STEMS: &[&str] = &[
 ];
 /// Generic word stems that can refer to any assignment.
 const ASSIGNMENT_STEMS: &[&str] = &["assign", "exercis", "homework", "hw", "quiz", "task"];
-/// The maximum number of due dates in an answer.
 const MAX_DATES: usize = 5;
 
 /// Answers a question that only asks when assignments are due. Returns `None` for any other question.

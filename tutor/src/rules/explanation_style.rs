@@ -151,7 +151,6 @@ impl Style {
         }
     }
 
-    /// Returns the style that was stored under a name.
     pub(crate) fn from_name(name: &str) -> Option<Style> {
         [Style::WorkedExample, Style::Hints, Style::Questions, Style::Deeper].into_iter().find(|it| it.name() == name)
     }

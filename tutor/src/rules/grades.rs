@@ -26,7 +26,6 @@ const GRADE_PHRASES: &[&str] = &[
 /// Other keywords that are allowed in a question about grades. Any remaining keywords are read as an assignment's name.
 const OTHER_WORDS: &str = "all already average back check class course current currently doing earned failing far final \
                            last latest moment overall passing received right see stand total yet";
-/// The maximum number of assignments in an answer.
 const MAX_GRADES: usize = 20;
 
 /// Answers a question that only asks for the student's own grades. Returns `None` for any other question.

@@ -33,7 +33,6 @@ pub(crate) fn has_only(text: &str, words: &str) -> bool {
     content_words(&text.replace(['\'', '’'], "")).iter().all(|stem| allowed.contains(stem))
 }
 
-/// Returns true for a greeting or thanks that asks nothing.
 pub(crate) fn is_small_talk(text: &str) -> bool {
     const PHRASES: &str = "hi,hello,hey,thanks,thx,bye,got it,makes sense,hallo,danke,hola,gracias,merci,bonjour";
     !text.contains('?')
@@ -50,7 +49,6 @@ pub(crate) fn wished_style(text: &str) -> Option<Style> {
     WISHES.iter().find(|(_, phrases)| phrases.split(',').any(|phrase| letters(phrase) == line)).map(|(style, _)| *style)
 }
 
-/// Returns true if the student asks for a hint, or for another one.
 pub(crate) fn wants_hint(text: &str) -> bool {
     has_phrase(text, "next hint,another hint,more hints,a hint,any hints,bigger hint,still stuck")
         || (has_phrase(text, "hint") && has_only(text, "hint"))
@@ -140,7 +138,6 @@ fn names_part_of_work(text: &str) -> bool {
     })
 }
 
-/// Returns true if the student says that they are changing the subject.
 pub(crate) fn changes_subject(text: &str) -> bool {
     has_phrase(
         text,

@@ -157,7 +157,6 @@ fn student_turns(asked: &QuestionContext) -> impl Iterator<Item = (usize, &str)>
     earlier.map(|(at, turn)| (at, turn.text())).chain([(asked.history.len(), asked.text.as_str())])
 }
 
-/// Returns true if the solution of an assignment is a program.
 pub(crate) fn is_program(assignment: &v1::Assignment) -> bool {
     let asks_for_code = |it: &v1::AssignmentSettings| {
         // A code block alone may hold a table or a formula.

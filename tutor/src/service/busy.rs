@@ -12,7 +12,6 @@ use crate::rules::context::QuestionContext;
 /// Why the model isn't asked. `Display` writes the note for the student.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Busy {
-    /// The queue is full.
     Full,
     /// The question would wait this long for its turn.
     For(Duration),

@@ -33,7 +33,6 @@ use crate::passages::semantic_ranker::SemanticRanker;
 /// How long to wait at shutdown for unfinished answers. The wait is short enough to end before a service manager would
 /// kill the process.
 const SHUTDOWN_GRACE_PERIOD: Duration = Duration::from_mins(1);
-/// The delay before retrying a failed registration at startup.
 const REGISTER_RETRY_DELAY: Duration = Duration::from_secs(5);
 /// How often the tutor registers again. A cluster that was restored from a backup may have lost the registration.
 const REREGISTER_INTERVAL: Duration = Duration::from_mins(1);

@@ -304,7 +304,6 @@ fn send_done(done: v1::AnswerDone, out: &EventSender) {
     let _ = out.send(Ok(v1::AskEvent { event: Some(v1::ask_event::Event::Done(done)) }));
 }
 
-/// Describes how the model's response ended.
 pub(crate) fn describe_end(end: &crate::model::stream::End) -> String {
     use crate::model::stream::{Counts, End};
     match end {

@@ -30,7 +30,6 @@ const MAX_HANDSHAKES: usize = 128;
 const READY_QUEUE_CAPACITY: usize = 16;
 /// How often the certificate files are reloaded.
 const RELOAD_INTERVAL: Duration = Duration::from_mins(1);
-/// The delay before retrying after `accept` fails.
 const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(100);
 
 /// A shared handle to the tutor's current certificate, which can be reloaded from disk.

@@ -24,7 +24,6 @@ pub struct Vocabulary {
     pub(super) used: Stems,
     /// The words of each section, and its arithmetic.
     pub(super) sections: Arc<[(Stems, HashSet<Step>)]>,
-    /// Whether the materials are in English.
     pub(super) is_english: bool,
 }
 

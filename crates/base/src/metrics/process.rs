@@ -23,7 +23,6 @@ const CPU: &str = "process_cpu_seconds_total";
 const OPEN_FILES: &str = "process_open_fds";
 const MAX_OPEN_FILES: &str = "process_max_fds";
 
-/// Records the current time as the process start time.
 pub(crate) fn record_start_time() {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     metrics::gauge!(START_TIME).set(now.as_secs_f64());

@@ -118,7 +118,6 @@ impl ClusterTrust {
         Ok(Self { trust: read_authorities(&ca)?, ca: Some(ca) })
     }
 
-    /// Loads the trust settings saved in a profile.
     pub(super) fn from_profile(profile: &Profile) -> Result<Self, ClientError> {
         Ok(Self { trust: profile.trust()?, ca: profile.ca.clone() })
     }

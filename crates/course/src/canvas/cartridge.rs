@@ -12,7 +12,6 @@ use crate::folder::file_name;
 use crate::{Problem, Result};
 
 pub(super) const MANIFEST: &str = "imsmanifest.xml";
-/// The maximum number of files in an export.
 const MAX_FILES: usize = 100_000;
 /// The maximum size of the unpacked export. This is a course's default quota.
 const MAX_BYTES: u64 = 50 << 30;
@@ -112,7 +111,6 @@ impl<R: Read + Seek> Cartridge<R> {
         Ok(Self { zip, entries: entries.collect(), text_bytes: 0, elements: 0 })
     }
 
-    /// Returns the manifest's resources.
     pub(super) fn resources(&self, manifest: &Element) -> Vec<Resource> {
         // Try three spellings of each `href`: unchanged (as Canvas writes it), percent-decoded (as Common Cartridge
         // specifies), and with `_` for the characters that get replaced when an export is unpacked on Windows.

@@ -234,7 +234,6 @@ impl<R: Read + Seek> Converter<R> {
         }
     }
 
-    /// Converts the pages to Markdown.
     pub(super) fn convert_pages(&mut self) {
         for index in 0..self.documents.len() {
             let Body::Html { html, .. } = &mut self.documents[index].body else { continue };

@@ -136,7 +136,6 @@ struct AllNames {
     groups: Names,
 }
 
-/// The state of a conversion.
 struct Converter<R> {
     contents: Contents<R>,
     course: Course,

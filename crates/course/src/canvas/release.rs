@@ -20,7 +20,6 @@ pub(super) const ANNOUNCEMENTS: &str = "Old announcements";
 const SHELVES: [&str; 4] = ["Pages", "Files", "Pictures", ANNOUNCEMENTS];
 
 impl<R: Read + Seek> Converter<R> {
-    /// Adds the modules and the materials to the course.
     pub(super) fn finish_materials(&mut self, outlines: &[Outline]) {
         // A Lectern material belongs to only one module. If several Canvas modules list it, choose the module that
         // released it first.

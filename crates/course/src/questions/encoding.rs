@@ -6,7 +6,6 @@ use lectern_base::encoding::EncodingWarning;
 
 use crate::questions::Problem;
 
-/// The decoded text of a file.
 pub(crate) struct Decoded<'a> {
     /// The text, with `\n` line endings.
     pub text: Cow<'a, str>,

@@ -105,7 +105,6 @@ pub(crate) struct Passage {
 }
 
 impl Passage {
-    /// The maximum size of a prompt, in bytes.
     const MAX_PROMPT_BYTES: usize = 16 * 1024;
 
     pub(crate) fn new(text: String, location: Location) -> Self {

@@ -33,7 +33,6 @@ pub(crate) struct Budget {
 }
 
 impl Budget {
-    /// Counts a question that is imported.
     pub(crate) fn add(&mut self, item: &ItemContent) {
         let options = item.options.iter().flat_map(|option| [&option.text, &option.feedback]);
         let texts = [&item.prompt, &item.feedback, &item.right_feedback, &item.wrong_feedback];
@@ -42,7 +41,6 @@ impl Budget {
         self.questions += 1;
     }
 
-    /// Counts a question that the import skips.
     pub(crate) fn add_skipped(&mut self) {
         self.questions += 1;
     }

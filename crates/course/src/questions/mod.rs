@@ -146,12 +146,10 @@ fn detect_format(bytes: &[u8]) -> Result<Format, Problem> {
     if text.starts_with("<?xml") { problem("this XML contains no QTI 1.2 questions") } else { Ok(Format::Gift) }
 }
 
-/// Counts the newlines in `bytes`.
 pub(crate) fn count_newlines(bytes: &[u8]) -> usize {
     bytes.split(|byte| *byte == b'\n').count() - 1
 }
 
-/// Converts a TOML parse error into a `Problem` with a line number.
 pub(crate) fn toml_problem(text: &str, error: &toml::de::Error) -> Problem {
     let offset = error.span().map_or(0, |span| span.start);
     odd_space_in_toml(text).unwrap_or_else(|| Problem::at(text, offset, error.message().trim()))

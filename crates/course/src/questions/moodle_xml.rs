@@ -10,7 +10,6 @@ use crate::questions::moodle::{Draft, Importer, WeightedAnswer, percent};
 use crate::questions::xml::{self, Element};
 use crate::questions::{Problem, blanks, limits, numbers, parts};
 
-/// Imports the questions from a Moodle XML file.
 pub(crate) fn read(bytes: &[u8]) -> Result<Imported, Problem> {
     let decoded = decode(bytes);
     let root = xml::parse(&decoded.text)?;

@@ -7,7 +7,6 @@ use lectern_proto::v1::{ItemContent, ItemKind, ItemOption};
 pub(crate) const OTHER_BLANK: &str = "[…]";
 /// The maximum number of parts in a question. The limit is needed because each part gets a copy of the whole prompt.
 const MAX_PARTS: usize = 50;
-/// The maximum size of a prompt, in bytes.
 const MAX_PROMPT_BYTES: usize = 16 * 1024;
 
 /// Splits `points` into `count` nearly equal shares that add up to the exact total.

@@ -16,7 +16,6 @@ const STOP_GRACE: Duration = Duration::from_secs(15);
 /// How long to wait for the leader's list of members.
 pub const MEMBERS_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// A node that was just started.
 struct Started {
     node: u64,
     /// Where this run's part of the log begins.

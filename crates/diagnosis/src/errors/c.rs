@@ -172,7 +172,6 @@ const fn overflow(signs: &'static [&'static str]) -> Rule {
     )
 }
 
-/// Explains a division by zero.
 const fn division_by_zero(signs: &'static [&'static str]) -> Rule {
     rule(signs, "The program divided an integer by 0, with `/` or `%`.", "For which input is the divisor 0?")
 }
@@ -186,7 +185,6 @@ const fn bad_free(signs: &'static [&'static str]) -> Rule {
     )
 }
 
-/// Explains a call of an undeclared function.
 const fn undeclared_function(signs: &'static [&'static str]) -> Rule {
     rule(
         signs,
@@ -195,7 +193,6 @@ const fn undeclared_function(signs: &'static [&'static str]) -> Rule {
     )
 }
 
-/// Explains a missing header.
 const fn missing_header(signs: &'static [&'static str]) -> Rule {
     rule(
         signs,

@@ -17,7 +17,6 @@ pub use summary::summary;
 
 /// The maximum number of tests in one run that get a trace.
 pub const MAX_TRACED_TESTS: usize = 8;
-/// The maximum number of nested calls in a trace.
 const MAX_DEPTH: usize = 64;
 
 /// A variable's name and its value, as Python writes it.

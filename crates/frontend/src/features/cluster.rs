@@ -87,13 +87,11 @@ fn status_json(member: &Member, number: u64) -> Value {
     value
 }
 
-/// Returns the JSON of a disk purge.
 fn purge_json(purge: &v1::PurgeStatus) -> Value {
     let step = Some(&purge.step).filter(|step| !step.is_empty());
     json!({"purged_index": purge.purged_index, "finished_at": crate::features::json::time(purge.finished_at_ms), "step": step})
 }
 
-/// Returns the progress of a disk scrub as JSON.
 fn scrub_json(scrub: &v1::ScrubStatus) -> Value {
     json!({
         "finished_at": crate::features::json::time(scrub.finished_at_ms), "running": scrub.running,
@@ -101,7 +99,6 @@ fn scrub_json(scrub: &v1::ScrubStatus) -> Value {
     })
 }
 
-/// Returns the progress of a snapshot transfer as JSON.
 fn snapshot_json(transfer: &v1::SnapshotTransfer) -> Value {
     json!({
         "node": transfer.node_id, "direction": if transfer.sending { "sent" } else { "received" },

@@ -13,7 +13,6 @@ use crate::text;
 
 /// The maximum number of lines in a listing. Further lines are only counted.
 const MAX_LINES: usize = 2_000;
-/// The maximum number of entries.
 const MAX_ENTRIES: usize = 50_000;
 /// The maximum number of bytes to decompress from a gzipped tar.
 const MAX_UNPACKED_BYTES: u64 = 512 * 1024 * 1024;
@@ -25,7 +24,6 @@ const MAX_NAME_BYTES: usize = 1_000;
 /// The maximum number of components in a path. Only the end of a deeper path is kept. The limit is needed because a
 /// path can have thousands of components.
 const MAX_DEPTH: usize = 40;
-/// The size of a tar block, in bytes.
 const BLOCK_SIZE: usize = 512;
 /// The characters that mark a path component as a folder or a file in a [`sort_key`].
 const FOLDER: char = '\u{1}';

@@ -9,9 +9,7 @@ use crate::session::args::AssignmentRef;
 use crate::session::{OptionalRead as _, Session, output};
 use crate::text;
 
-/// How long to wait for test results.
 const RESULTS_TIMEOUT: Duration = Duration::from_secs(15);
-/// How often to poll for test results.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// The maximum line width, excluding git's `remote: ` prefix.
 const WIDTH: usize = 92;

@@ -21,7 +21,6 @@ use crate::session::args::AssignmentRef;
 use crate::session::{Error, Result, Session, output};
 use crate::text;
 
-/// The number of files to download at a time.
 const CONCURRENT_DOWNLOADS: usize = 4;
 /// The file name for an attempt that was submitted as text. The test runners use the same name.
 const TEXT_FILE: &str = "submission.txt";

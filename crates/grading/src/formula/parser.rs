@@ -168,7 +168,6 @@ pub(super) fn parse(formula: &str) -> Result<Expr<'_>, FormulaError> {
 
 struct Parser<'a> {
     tokens: Vec<(Token<'a>, Range<usize>)>,
-    /// The index of the next token.
     next: usize,
     /// The formula's length in bytes.
     length: usize,

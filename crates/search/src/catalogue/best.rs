@@ -14,7 +14,6 @@ const MAX_PASSAGES: usize = 1_000;
 /// The maximum number of passages returned for a single item.
 const MAX_PER_ITEM: usize = 10;
 
-/// A passage and its score.
 pub(super) struct Scored {
     pub score: Score,
     pub address: DocAddress,

@@ -11,9 +11,7 @@ use crate::sis::unread::{describe_unread, unread_columns};
 
 /// The limit on the total unpacked size of the tables in one zip file.
 const MAX_UNPACKED_BYTES: u64 = 64 << 20;
-/// The maximum number of files in a zip file.
 const MAX_ZIP_ENTRIES: usize = 1000;
-/// The maximum number of workbooks in a zip file.
 const MAX_ZIP_WORKBOOKS: usize = 4;
 
 /// A file to import.

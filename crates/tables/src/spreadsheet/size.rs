@@ -3,9 +3,7 @@
 
 use crate::spreadsheet::{Lines, TableError};
 
-/// The maximum number of rows.
 pub(crate) const MAX_ROWS: usize = 500_000;
-/// The maximum number of cells.
 pub(crate) const MAX_CELLS: usize = 5_000_000;
 /// The maximum size of a workbook's unpacked files, and of the text in its cells.
 pub(crate) const MAX_UNPACKED_BYTES: usize = 64 << 20;

@@ -21,7 +21,6 @@ pub(crate) fn create_private_dir(dir: &Path) -> Result<(), CertsError> {
     fs::DirBuilder::new().recursive(true).mode(0o700).create(dir).map_err(|source| file_error(dir, source))
 }
 
-/// Reads a file into a string.
 pub(crate) fn read(path: &Path) -> Result<String, CertsError> {
     fs::read_to_string(path).map_err(|source| file_error(path, source))
 }

@@ -17,7 +17,6 @@ const WIDE_WIDTH: u16 = 100;
 /// The rows around the text: two borders, a gap and the answers.
 const FRAME_ROWS: usize = 4;
 
-/// The action to take if the user confirms.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum OnConfirm {
     Confirmed(ScreenId, RequestId),
@@ -33,7 +32,6 @@ pub(super) enum Reply {
     Cancel,
 }
 
-/// A confirmation dialog and its selected answer.
 pub(super) struct ConfirmDialog {
     confirm: Confirm,
     on_confirm: OnConfirm,

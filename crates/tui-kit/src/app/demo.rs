@@ -137,7 +137,6 @@ impl<P: Program> App<P> {
         bindings
     }
 
-    /// Returns the demo's action for a key.
     pub(super) fn demo_action(&self, chord: Chord) -> Option<&'static Action> {
         let mut bindings = self.demo_bindings().into_iter();
         bindings.find(|(key, _)| key.parse::<Chord>().is_ok_and(|it| it == chord)).map(|(_, action)| action)

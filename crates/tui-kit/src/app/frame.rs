@@ -344,7 +344,6 @@ fn view_keys(area: Rect, keys: Vec<(&str, &str)>, canvas: &mut Canvas<'_>) {
     canvas.line(area, spans.collect::<Line<'_>>());
 }
 
-/// The maximum height of a toast, in rows.
 const MAX_TOAST_ROWS: u16 = 3;
 
 fn toast_lines(toast: &Toast, width: u16, max_rows: usize, canvas: &Canvas<'_>) -> Vec<Line<'static>> {

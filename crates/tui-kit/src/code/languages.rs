@@ -5,7 +5,6 @@
 pub struct Language {
     /// The file extensions or whole file names that select this language.
     files: &'static [&'static str],
-    /// The markers that start a line comment.
     pub(super) line_comments: &'static [&'static str],
     /// The opening and closing delimiters of block comments.
     pub(super) block_comments: &'static [(&'static str, &'static str)],
@@ -14,7 +13,6 @@ pub struct Language {
     /// The delimiters of multi-line strings.
     pub(super) multiline_quotes: &'static [&'static str],
     pub(super) keywords: &'static [&'static str],
-    /// Whether keywords are case-insensitive.
     pub(super) ignore_case: bool,
 }
 

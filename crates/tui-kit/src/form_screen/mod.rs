@@ -82,7 +82,6 @@ pub struct FormScreen<P: SharedScreens> {
     scope: &'static Scope,
     /// What the key bar calls sending the form.
     verb: &'static str,
-    /// The action of `scope` that sends the form.
     send_action: &'static Action,
     /// The name for the title line, if it isn't the title.
     name: Option<&'static str>,

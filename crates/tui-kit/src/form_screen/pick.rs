@@ -28,7 +28,6 @@ pub(super) struct PickScreen {
 }
 
 impl PickScreen {
-    /// Creates a picker that starts in the directory `start`.
     pub(super) fn new(start: &Path, picked: Picked) -> Self {
         let home = lectern_base::platform::fs::home_dir();
         Self { picker: FilePicker::new(start, home), picked, listing_request: RequestId::default() }

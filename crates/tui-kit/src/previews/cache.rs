@@ -24,7 +24,6 @@ const RELOAD_MS: i64 = 5_000;
 /// The number of answers that one list keeps.
 const MAX_ENTRIES: usize = 64;
 
-/// The answer to a query.
 pub(super) type Loaded<Q> = Result<Rc<<Q as Query>::Output>, Failure>;
 
 /// A query with its latest answer.

@@ -40,9 +40,7 @@ pub const SCOPE: Scope = Scope { name: "news", title: "Notifications", groups: &
 const MAX_NOTIFICATIONS: usize = 500;
 
 const NOT_MARKED: &str = "Not marked as read";
-/// Shown when the list is empty.
 const NO_NOTIFICATIONS: &str = "No notifications yet.";
-/// Shown when there are no unread notifications.
 const NO_UNREAD: &str = "No unread notifications.";
 
 /// The list of the signed-in user's notifications.

@@ -51,7 +51,6 @@ pub const SCOPE: Scope = Scope { name: "search", title: "Search", groups: &[&HIT
 const CONTEXT_CHARS: usize = 8;
 /// The maximum width of the title in front of the excerpt, in columns.
 const MAX_TITLE_WIDTH: usize = 24;
-/// The maximum number of hits to request.
 const MAX_HITS: u32 = 40;
 
 /// The search screen: a query input with the results below it.

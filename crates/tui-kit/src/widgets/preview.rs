@@ -20,7 +20,6 @@ use crate::render_context::{Canvas, RenderContext};
 
 /// The minimum width for showing a list and a preview side by side.
 pub const MIN_SPLIT_WIDTH: u16 = 100;
-/// The minimum width of the preview pane.
 const MIN_PREVIEW_WIDTH: u16 = 36;
 
 /// Splits an area into a list area and a preview area. The list gets `list_width` columns if possible, but never less

@@ -31,7 +31,6 @@ use crate::text;
 
 /// The number of pages to prefetch beyond the visible ones.
 const PREFETCH_PAGES: u32 = 2;
-/// The maximum number of pages in one request.
 const MAX_PAGES_PER_REQUEST: u32 = 16;
 
 /// A fetched page, to be added to the reader.

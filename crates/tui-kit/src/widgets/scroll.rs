@@ -10,7 +10,6 @@ use super::{Outcome, Part};
 use crate::action::{Action, BOTTOM, DOWN, PAGE_DOWN, PAGE_UP, READER_PAGE_DOWN, READER_PAGE_UP, TOP, UP};
 use crate::render_context::Canvas;
 
-/// The number of lines scrolled per mouse wheel step.
 const WHEEL_LINES: usize = 3;
 
 /// The columns that text without a frame must leave free for the scroll markers.

@@ -30,7 +30,6 @@ use workflow::{Action, JobStep, Workflow, require_foreground};
 const LISTS: [&str; 2] = ["autograding.json", ".github/classroom/autograding.json"];
 /// The possible paths of the GitHub Actions workflow. These files are hidden from students' programs.
 const WORKFLOWS: [&str; 2] = ["classroom.yml", ".github/workflows/classroom.yml"];
-/// The folder with a repository's workflows.
 const WORKFLOW_FOLDER: &str = ".github/workflows";
 /// The working directory of the workflow's commands, inside the sandbox.
 pub const WORKSPACE: &str = "/home/runner/work/submission/submission";

@@ -27,7 +27,6 @@ pub use reference::ImageRef;
 
 /// The name of the image to use if a checker doesn't specify an image.
 pub const DEFAULT_IMAGE: &str = "default";
-/// The prefix of an image ID.
 const ID_PREFIX: &str = "sha256:";
 
 /// An unpacked image.

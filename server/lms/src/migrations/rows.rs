@@ -31,7 +31,6 @@ pub(super) fn each<M: Message + Default>(
     }
 }
 
-/// Deletes all rows of a table.
 pub(super) fn clear(store: &mut Overlay<'_>, table: Table) -> StoreResult<()> {
     for key in store.keys(table, (), usize::MAX)? {
         store.delete(table, key);

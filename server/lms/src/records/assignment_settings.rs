@@ -13,7 +13,6 @@ use crate::store::{limits, validate};
 
 /// The maximum number of file extensions that an assignment can allow.
 const MAX_EXTENSIONS: usize = 50;
-/// The maximum length of a file extension, in characters.
 const MAX_EXTENSION_CHARS: usize = 20;
 
 /// Validates the settings and returns them normalised for storage. Refuses at the first invalid setting.
@@ -47,7 +46,6 @@ pub(crate) fn check_settings(settings: Option<&AssignmentSettings>) -> Result<As
     Ok(settings)
 }
 
-/// Returns the assignment's size limit for a single file, in bytes.
 pub(crate) fn max_file_bytes(settings: &AssignmentSettings) -> u64 {
     if settings.max_file_bytes == 0 { limits::FILE_BYTES } else { settings.max_file_bytes }
 }
@@ -58,7 +56,6 @@ pub(crate) fn max_text_bytes(settings: &AssignmentSettings) -> usize {
     usize::try_from(bytes).unwrap_or(usize::MAX)
 }
 
-/// Returns true if the assignment accepts this submission type.
 pub(crate) fn accepts_type(settings: &AssignmentSettings, kind: SubmissionType) -> bool {
     settings.submission_types().any(|taken| taken == kind)
 }

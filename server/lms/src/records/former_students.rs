@@ -36,7 +36,6 @@ impl FormerStudents {
         Ok(Self { people })
     }
 
-    /// Returns the user ids.
     pub(crate) fn user_ids(&self) -> impl Iterator<Item = &UserId> {
         self.people.iter().map(|(user_id, _)| UserId::new(user_id))
     }

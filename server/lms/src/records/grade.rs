@@ -202,7 +202,6 @@ pub(crate) fn gradable_assignment(store: &dyn Store, access: &CourseAccess, name
     Ok(assignment)
 }
 
-/// Returns the highest score that can be entered.
 pub(crate) fn max_score(assignment: &AssignmentRecord) -> i64 {
     match points_possible(assignment) {
         0 => limits::MAX_POINTS,

@@ -52,7 +52,6 @@ pub(crate) fn provider_username(text: &str) -> String {
     if is_valid { text.to_ascii_lowercase() } else { String::new() }
 }
 
-/// Returns an account's link to the given identity provider, if it has one.
 pub(crate) fn find<'a>(record: &'a UserRecord, provider: &str) -> Option<&'a Identity> {
     record.identities.iter().find(|link| link.provider == provider)
 }

@@ -8,7 +8,6 @@ use crate::store::prelude::*;
 /// The key of the only record in [`tables::Mailing`].
 pub(crate) const MAILING: &str = "mailing";
 
-/// All kinds of mail.
 pub(crate) const KINDS: [MailKind; 8] = [
     MailKind::Answer,
     MailKind::Grade,

@@ -261,7 +261,6 @@ pub(crate) fn summary(
     }))
 }
 
-/// Creates a `Submitter` for an individual user.
 pub(crate) fn by_user(user_id: &UserId) -> Submitter {
     Submitter { kind: Some(submitter::Kind::UserId(user_id.into())) }
 }

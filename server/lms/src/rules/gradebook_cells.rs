@@ -7,7 +7,6 @@ use crate::records::gradebook_rows::{Cell, Row};
 use crate::rules::grade_review;
 use crate::store::prelude::*;
 
-/// Applies `update` to a student's gradebook cell for an assignment.
 pub(crate) fn change(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,

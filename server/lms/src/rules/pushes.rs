@@ -15,9 +15,7 @@ use crate::store::prelude::*;
 
 /// The file name under which every git pack is stored.
 const PACK_NAME: &str = "git-history.pack";
-/// The number of hexadecimal digits in a SHA-1 commit id.
 const SHA1_DIGITS: usize = 40;
-/// The number of hexadecimal digits in a SHA-256 commit id.
 const SHA256_DIGITS: usize = 64;
 /// The bytes set aside for the submission's comment. A git pack is only stored if this much remains of both the
 /// student's and the course's storage quota.

@@ -88,7 +88,6 @@ pub(crate) fn digest(bytes: &[u8]) -> u64 {
 }
 
 impl Checks {
-    /// Creates the checks for a cluster with the given initial voters.
     pub(crate) fn new(voters: &[NodeId]) -> Self {
         Self { members: Members::new(voters), ..Self::default() }
     }

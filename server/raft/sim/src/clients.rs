@@ -65,7 +65,6 @@ impl Clients {
         self.proposals.range(..from).next().is_none() && self.reads.range(..from).next().is_none()
     }
 
-    /// Allocates a new request ID.
     pub(crate) fn next_id(&mut self) -> RequestId {
         self.last_id += 1;
         self.last_id
@@ -81,7 +80,6 @@ impl Clients {
         self.proposals.remove(&id);
     }
 
-    /// Records the error of the clock that stamped a proposal.
     pub(crate) fn record_clock_error(&mut self, id: RequestId, error_ms: i64) {
         if let Some(proposal) = self.proposals.get_mut(&id) {
             proposal.clock_error_ms = error_ms;

@@ -137,7 +137,6 @@ counters! {
 }
 
 impl Counters {
-    /// Counts a crash at the named failpoint.
     pub(crate) fn record_failpoint_crash(&mut self, failpoint: &'static str) {
         self.failpoints += 1;
         *self.deaths.entry(failpoint).or_default() += 1;

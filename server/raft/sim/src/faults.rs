@@ -18,7 +18,6 @@ pub(crate) enum Fault {
     Next,
     /// Pauses a random node until all faults are healed.
     Outage,
-    /// Restarts the node.
     Restart(NodeId),
     /// Restarts the node with an empty disk, under its old node number.
     RestartWiped(NodeId),

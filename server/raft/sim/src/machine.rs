@@ -75,7 +75,6 @@ pub struct Ledger {
     now_ms: i64,
 }
 
-/// The size of an encoded request number or timestamp, in bytes.
 const NUMBER_BYTES: usize = 8;
 
 impl Machine for Ledger {

@@ -17,7 +17,6 @@ use crate::{
 /// The latest membership that any node has applied, and the history needed to check it.
 #[derive(Debug, Default)]
 pub(crate) struct Members {
-    /// The current configuration.
     pub(crate) current: ConfState,
     /// The previous configuration. A leader may still commit entries under it, until the leader itself applies the
     /// change.
@@ -81,7 +80,6 @@ impl ProposedChange<'_> {
 }
 
 impl Members {
-    /// Creates the membership of a new cluster with the given initial voters.
     pub(crate) fn new(voters: &[NodeId]) -> Self {
         let current = ConfState { voters: voters.to_vec(), ..ConfState::default() };
         let mut roster = Roster::default();
@@ -136,7 +134,6 @@ impl Members {
         removed || self.removed.contains(&node)
     }
 
-    /// Records that a node was told it has been removed.
     pub(crate) fn record_removal_notice(&mut self, node: NodeId) {
         self.told_removed.insert(node);
     }

@@ -78,7 +78,6 @@ impl Network {
         self.cut.contains(&(from, to))
     }
 
-    /// Returns true if the link between two nodes is cut in either direction.
     pub(crate) fn is_cut_either_way(&self, one: NodeId, other: NodeId) -> bool {
         self.is_cut(one, other) || self.is_cut(other, one)
     }

@@ -24,7 +24,6 @@ pub(crate) struct Install {
     pub(crate) switch: Batch,
 }
 
-/// An item in a node's inbox.
 #[expect(clippy::large_enum_variant, reason = "nearly all items are inputs")]
 pub(crate) enum Delivery {
     Input(Input),
@@ -35,14 +34,12 @@ pub(crate) enum Delivery {
     },
 }
 
-/// The kind of command to propose.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum ProposalKind {
     /// A client's request, identified by its number.
     Request(u64),
     /// Advances cluster time. At the start of a term, `since_ms` is the time of the last applied command.
     Time { since_ms: Option<i64> },
-    /// A change to the roster.
     Roster(RosterOp),
 }
 

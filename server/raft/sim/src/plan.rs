@@ -11,7 +11,6 @@ const OUTAGE_MS: u64 = 4_000;
 /// The share of runs that have membership changes, in thousandths.
 const CHURN_PERMILLE: u64 = 500;
 
-/// A kind of fault that the simulator can inject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum FaultKind {
     Crash,

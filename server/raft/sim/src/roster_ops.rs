@@ -9,10 +9,8 @@ use lectern_raft::{
 /// The first byte of a log command is a tag, either `MACHINE` or `ROSTER`.
 const MACHINE: u8 = 0;
 const ROSTER: u8 = 1;
-/// The size of an encoded number, in bytes.
 const NUMBER_BYTES: usize = 8;
 
-/// An operation on the roster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum RosterOp {
     /// Assigns a node number to a disk. The roster stores `metadata` with the new node.

@@ -121,7 +121,6 @@ pub(crate) enum Event<M> {
     Operator,
     /// Performs a specific membership action, in response to an earlier event.
     MemberChange(MemberChange),
-    /// Starts a joining node.
     StartJoiner {
         node: NodeId,
         disk: u64,

@@ -20,7 +20,6 @@ pub(crate) struct InFlight {
     pub(crate) change: Change,
 }
 
-/// The health of one peer.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct PeerHealth {
     /// The time of the peer's last message. If it hasn't sent any, the time when tracking began.
@@ -86,7 +85,6 @@ impl HealthTracker {
         }
     }
 
-    /// Records that the connection to a peer was lost.
     pub(crate) fn record_disconnect(&mut self, node: NodeId) {
         if let Some(peer) = self.peers.get_mut(&node) {
             (peer.responding, peer.healthy_since) = (false, None);

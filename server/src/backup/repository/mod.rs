@@ -39,7 +39,6 @@ pub(super) struct Repository<'a> {
     lock: Box<dyn Lock>,
 }
 
-/// The result of storing a file in the repository.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Stored {
     pub(super) content: ContentInfo,
@@ -104,7 +103,6 @@ impl<'a> Repository<'a> {
         Ok(Stored { content, added_bytes })
     }
 
-    /// Returns true if the repository has an object with this digest.
     pub(super) fn has(&self, digest: &blake3::Hash) -> Result<bool, BackupError> {
         self.storage.contains(&self.object_key(digest))
     }

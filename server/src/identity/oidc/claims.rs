@@ -4,7 +4,6 @@ use serde_json::{Map, Value};
 
 use crate::identity::{Claims, GroupList, OidcSettings, ProviderError};
 
-/// Returns true if any of the configured claims is missing.
 pub(super) fn lacks_any(claims: &Map<String, Value>, settings: &OidcSettings) -> bool {
     let names = &settings.claims;
     let groups = (!settings.course_creators.is_empty()).then_some(&names.groups);

@@ -160,7 +160,6 @@ impl StatusBoard {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Returns this node's ID.
     pub(crate) fn node(&self) -> NodeId {
         self.node
     }
@@ -169,7 +168,6 @@ impl StatusBoard {
         &self.cluster_id
     }
 
-    /// Returns this node's statistics.
     pub(crate) fn stats(&self) -> &Arc<Stats> {
         &self.stats
     }
@@ -185,7 +183,6 @@ impl StatusBoard {
         self.changed.subscribe()
     }
 
-    /// Subscribes to changes of the leader and the term.
     pub(crate) fn watch_leadership(&self) -> watch::Receiver<Leadership> {
         self.leadership.subscribe()
     }
@@ -285,7 +282,6 @@ impl StatusBoard {
         self.lock().histories.for_peer(peer)
     }
 
-    /// Records the applied index and feature level after a batch is applied.
     pub(crate) fn set_applied(&self, applied: u64, feature_level: u32) {
         {
             let mut state = self.lock();
@@ -356,7 +352,6 @@ impl StatusBoard {
         });
     }
 
-    /// Records that this node's stream to a peer opened or closed.
     pub(crate) fn peer_connected(&self, peer: NodeId, connected: bool) {
         metrics::gauge!("lectern_peer_reachable", "peer" => peer.to_string()).set(f64::from(u8::from(connected)));
         self.update_peer(peer, |known| {
@@ -399,14 +394,12 @@ impl StatusBoard {
         self.update_peer(peer, |known| notice.clone_into(&mut known.notice));
     }
 
-    /// Records that a message arrived from a peer.
     pub(crate) fn peer_heard(&self, peer: NodeId) {
         if let Some(known) = self.lock().peers.get_mut(&peer) {
             known.last_contact = Some(Instant::now());
         }
     }
 
-    /// Records the applied index that a peer reported.
     pub(crate) fn peer_applied(&self, peer: NodeId, index: u64) {
         if let Some(known) = self.lock().peers.get_mut(&peer) {
             known.applied = Some(index);
@@ -514,18 +507,15 @@ impl StatusBoard {
         replica.clock.agreed.then_some(last_command_ms)
     }
 
-    /// Returns the current Raft term.
     pub(crate) fn term(&self) -> u64 {
         self.lock().replica.term
     }
 
-    /// Returns the leader, if known.
     pub(crate) fn leader(&self) -> Option<Contact> {
         let state = self.lock();
         self.contact_in(&state, state.replica.leader)
     }
 
-    /// Returns true if this node is the leader.
     pub(crate) fn leads(&self) -> bool {
         self.lock().replica.leader == self.node
     }
@@ -546,7 +536,6 @@ impl StatusBoard {
     }
 }
 
-/// Converts a Raft role to its API type.
 pub(super) fn role(role: Role) -> NodeRole {
     match role {
         Role::Leader => NodeRole::Leader,

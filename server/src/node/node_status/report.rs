@@ -163,7 +163,6 @@ fn peer_status(id: NodeId, peer: &Peer, replica: &ReplicaView) -> NodeStatus {
     }
 }
 
-/// Returns the notice for a node whose client address is unreachable.
 fn unreachable_notice(client_address: &str) -> String {
     format!(
         "other nodes can't reach this node at its client address {client_address} to forward calls; open that port, or \

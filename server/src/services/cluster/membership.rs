@@ -34,7 +34,6 @@ const HOUR_MS: i64 = 3_600_000;
 const DEFAULT_LIFETIME_MS: i64 = HOUR_MS;
 const MAX_LIFETIME_MS: i64 = 30 * 24 * HOUR_MS;
 const MAX_USES: u32 = 100;
-/// The maximum length of a join token's label.
 const MAX_LABEL_CHARS: usize = 100;
 const MAX_VERSION_CHARS: usize = 64;
 

@@ -11,7 +11,6 @@ use std::time::Duration;
 
 use crate::services::Api;
 
-/// The interval between probes.
 const INTERVAL: Duration = Duration::from_secs(3);
 /// The number of consecutive failed probes before a node is reported as unreachable. This keeps a node that restarts
 /// quickly from being reported.

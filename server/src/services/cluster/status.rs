@@ -9,7 +9,6 @@ use super::operator::Operator;
 use crate::services::Api;
 use crate::services::stream::{self, ResponseStream};
 
-/// The minimum interval between status updates.
 const MIN_UPDATE_INTERVAL: Duration = Duration::from_millis(100);
 /// How long to wait for a status change before sending the unchanged status. The wait starts after
 /// `MIN_UPDATE_INTERVAL` has passed.

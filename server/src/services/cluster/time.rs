@@ -39,7 +39,6 @@ impl Api {
     }
 }
 
-/// Describes the effect of a time correction to the operator.
 fn describe_correction(ahead_ms: i64, marks_past_receipts: bool) -> String {
     let seconds = ahead_ms.unsigned_abs() / 1_000;
     let (hours, minutes, seconds) = (seconds / 3_600, seconds / 60 % 60, seconds % 60);

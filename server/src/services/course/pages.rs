@@ -37,7 +37,6 @@ const MAX_EXTRACTIONS_PER_ACCOUNT: usize = 8;
 const MAX_TEXT_FILE_BYTES: u64 = 8 << 20;
 /// The maximum total size of the cached text, and of the cached images.
 const CACHE_BYTES: usize = 64 << 20;
-/// The maximum number of cached files.
 const CACHE_FILES: usize = 1_024;
 
 /// How to extract the text of a file. This is ignored for Word documents, which are recognized by their file name.
@@ -59,7 +58,6 @@ type Extraction = Cached<Vec<v1::Page>>;
 type Slot<V> = Arc<tokio::sync::Mutex<Option<Cached<V>>>>;
 type TextCache = Cache<(Format, String), Vec<v1::Page>>;
 type ImageCache = Cache<(PageImage, String), Vec<u8>>;
-/// The result of fetching a chunk.
 type FetchResult = Result<Vec<u8>, Status>;
 
 /// Extracts and caches the text of files, page by page.

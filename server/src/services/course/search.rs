@@ -19,7 +19,6 @@ use crate::services::metadata::Caller;
 /// The number of hits to return if the request sets no limit.
 const DEFAULT_HITS: usize = 20;
 const MAX_HITS: usize = 60;
-/// The maximum length of a search query.
 const MAX_QUERY_BYTES: usize = 1_000;
 /// How many times the indexer retries a file while text extraction is busy. The delay grows with each retry.
 const MAX_RETRIES: u32 = 20;

@@ -35,7 +35,6 @@ const QUORUM_CHECK_TTL: Duration = Duration::from_secs(5);
 const RECONNECT_SPACING_MS: u32 = 6;
 /// The maximum number of events whose permissions are checked using a single snapshot.
 const BATCH_SIZE: usize = 256;
-/// The maximum number of courses in a watch request.
 const MAX_COURSES: usize = 500;
 
 /// The gRPC methods.

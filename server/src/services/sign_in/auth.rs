@@ -25,7 +25,6 @@ use crate::services::{Api, errors};
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 /// The lifetime of the token that a device gets when signing in.
 pub(in crate::services) const SIGN_IN_LIFETIME_MS: i64 = 90 * DAY_MS;
-/// The default lifetime of a named token.
 const DEFAULT_TOKEN_DAYS: u32 = 90;
 const MAX_TOKEN_DAYS: u32 = 365;
 const MAX_LABEL_CHARS: usize = 80;

@@ -161,7 +161,6 @@ mod tests {
 
     use super::*;
 
-    /// Creates a test cluster with the given salt.
     fn world_with_salt(salt: u8) -> World {
         let mut world = World::new();
         rotate_salt(&mut world, salt);

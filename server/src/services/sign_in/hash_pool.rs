@@ -29,7 +29,6 @@ pub(super) struct Input {
     pub(super) salt: Vec<u8>,
 }
 
-/// Why there is no hash.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum HashError {
     #[error("argon2 failed: {0}")]

@@ -14,7 +14,6 @@ use unicode_normalization::UnicodeNormalization as _;
 use super::hash_pool::{HashPool, Input};
 use crate::services::errors;
 
-/// The minimum password length in characters.
 const MIN_CHARS: usize = 10;
 /// The maximum password length in bytes. It is limited because argon2 hashes its entire input.
 const MAX_BYTES: usize = 1024;

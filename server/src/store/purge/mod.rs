@@ -42,7 +42,6 @@ pub(crate) enum PurgeError {
     /// An old file still exists, because a compaction failed or a reader is keeping the file open.
     #[error("{} was not removed", .0.display())]
     NotRemoved(PathBuf),
-    /// RocksDB failed.
     #[error(transparent)]
     Store(#[from] StoreProblem),
     /// The Raft log's first and last index can't be read.

@@ -301,7 +301,6 @@ pub(super) struct Range<'a> {
     pub(super) limit: usize,
 }
 
-/// Identifies a cache entry.
 struct EntryId<'a> {
     table: Table,
     /// A record's key, a group's key prefix, or the end of a range within a group.
@@ -380,7 +379,6 @@ impl Shard {
         self.young.entries.get(&hash)
     }
 
-    /// Replaces the entry's content if the entry is already cached.
     fn update_if_present(&mut self, id: &EntryId<'_>, content: impl FnOnce() -> Content, index: u64) {
         if self.entry(id).is_some() {
             self.put(id, content(), index);

@@ -18,7 +18,6 @@ use super::{Caches, LogDb, StateDb};
 
 /// The size of a scrub's own cache, which holds table indexes.
 const CACHE_BYTES: usize = 8 << 20;
-/// The column families to scrub in the log database.
 pub(crate) const LOG_COLUMNS: [&str; 1] = [DEFAULT_COLUMN_FAMILY_NAME];
 /// The column families to scrub in the state database, in order.
 pub(crate) const STATE_COLUMNS: [&str; 4] = [META, TABLES, CHUNK_INDEX, CHUNKS];
@@ -44,7 +43,6 @@ pub enum ScrubProblem {
 /// The result of successfully scrubbing a range of rows.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct ScrubStep {
-    /// The number of bytes read.
     pub(crate) bytes: usize,
     /// The last key read. The next step continues after this key. `None` at the end of the column family.
     pub(crate) last_key: Option<Vec<u8>>,

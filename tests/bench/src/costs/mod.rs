@@ -37,7 +37,6 @@ struct Figure {
 }
 
 impl Costs {
-    /// Runs the benchmark and prints the results.
     pub fn run(&self, runtime: &Runtime) -> BenchResult<()> {
         machine::allow_open_files(4_096)?;
         let (mut table, mut releases) = (Vec::new(), Map::new());

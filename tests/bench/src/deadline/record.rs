@@ -19,11 +19,9 @@ pub struct Record {
     pub opened: u32,
     /// The number of students who have done all their steps.
     pub finished: u32,
-    /// True once the measurement has started.
     pub has_started: bool,
     /// True while the busy loops run.
     pub is_squeezed: bool,
-    /// When each post was sent.
     pub posted_at: Vec<Instant>,
     /// When the leader was killed or frozen.
     pub failed_at: Option<Instant>,

@@ -61,7 +61,6 @@ struct Cost {
 }
 
 impl Grading {
-    /// Runs the benchmark and prints the results.
     pub fn run(&self, runtime: &Runtime) -> BenchResult<()> {
         if self.submissions > 0 && !self.projects[0].is_quick() {
             return Err("the deadline needs pytest or make first in --projects; or pass --submissions 0".into());

@@ -63,7 +63,6 @@ impl<'a> Site<'a> {
         Ok(site)
     }
 
-    /// Starts or stops runners until there are `count`.
     pub fn set_runners(&mut self, count: usize) {
         self.runners.truncate(count);
         for number in self.runners.len()..count {

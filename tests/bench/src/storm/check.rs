@@ -19,7 +19,6 @@ use crate::caller::{ASSIGNMENT, COURSE, Student};
 use crate::stats::Stats;
 use crate::system::NODES;
 
-/// The number of submissions that are read concurrently.
 const CONCURRENT_READS: usize = 64;
 /// The number of receipts to verify among those issued around the time when the leader was killed. An evenly spaced
 /// sample of all receipts is verified too.

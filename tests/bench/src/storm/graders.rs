@@ -17,7 +17,6 @@ const GRADERS: usize = 4;
 const READ_INTERVAL: Duration = Duration::from_millis(100);
 const PAGE_SIZE: u32 = 20;
 
-/// A handle to the running grader tasks.
 pub struct Graders {
     stop: Arc<AtomicBool>,
     tasks: JoinSet<Stats>,

@@ -35,7 +35,6 @@ use crate::{BenchResult, pause, print_line};
 const START_DELAY: Duration = Duration::from_secs(2);
 /// A submission that takes longer than this is reported, because the student would start to worry.
 const LONG_WAIT: Duration = Duration::from_secs(1);
-/// The maximum number of error messages to print.
 const MAX_ERRORS_SHOWN: usize = 10;
 
 /// Have all students submit around a deadline while the leader is killed. Exits with 1 if a guarantee is violated.

@@ -11,7 +11,6 @@ use lectern_tests::{Class, wait};
 use crate::BenchResult;
 use crate::caller::{ASSIGNMENT, COURSE};
 
-/// The maximum score of the tests.
 const MAX_SCORE: i64 = 100;
 /// The script that grades a submission. Each submitted text starts with the student's username, and the username's last
 /// two digits become the score.
@@ -20,7 +19,6 @@ IFS=- read -r name _ < submission/submission.txt
 echo "{\"tests\": [{\"name\": \"name\", \"score\": $((10#${name: -2})), \"max_score\": 100}]}" > results/results.json
 "#;
 
-/// A handle to the running runner processes.
 pub struct RunnerPool {
     processes: Vec<Runner>,
     _account: Runners,

@@ -27,12 +27,10 @@ use crate::chaos::workload::World;
 
 const SUBMIT_INTERVAL: Duration = Duration::from_millis(250);
 const READ_INTERVAL: Duration = Duration::from_millis(40);
-/// The pause between two of the instructor's changes.
 const INSTRUCTOR_INTERVAL: Duration = Duration::from_secs(2);
 /// How many of the latest submissions count as recent. Most reads are for recent submissions, because their checks are
 /// still in progress.
 const RECENT_SUBMISSIONS: u64 = 20;
-/// The number of submissions after which a new assignment is created.
 const SUBMISSIONS_PER_ASSIGNMENT: usize = 400;
 /// A pause long enough for a runner's leases to expire, so that the runner reports its results too late.
 const LONG_PAUSE: Duration = Duration::from_secs(150);

@@ -31,7 +31,6 @@ const NODE_TIMEOUT: Duration = Duration::from_secs(30);
 const FREE_DISK_WAIT: Duration = Duration::from_secs(2);
 /// How long to keep writing to a full disk while waiting for the node to exit.
 const FILL_TIMEOUT: Duration = Duration::from_secs(10);
-/// How long to wait for a leader.
 const LEADER_TIMEOUT: Duration = Duration::from_secs(3);
 /// The failpoints at which nodes are crashed. Every node reaches them regularly.
 const FAILPOINTS: [Failpoint; 8] = [

@@ -132,7 +132,6 @@ impl Server {
     }
 }
 
-/// Returns true if `text` occurs in `bytes`.
 pub(crate) fn contains(bytes: &[u8], text: &str) -> bool {
     String::from_utf8_lossy(bytes).contains(text)
 }

@@ -115,7 +115,6 @@ fn rights(form: &Form) -> v1::AccountRights {
     }
 }
 
-/// Builds the form for importing accounts from a CSV file.
 pub(super) fn import() -> FormScreen {
     let hint = "CSV or workbook with the columns user_id, login_id, full_name, email, as in Canvas";
     let form = Form::new([Field::paths("users", "Accounts").required().hint(hint)]);

@@ -12,7 +12,6 @@ pub mod tests;
 use lectern_frontend::session::All;
 use lectern_proto::v1::{self};
 
-/// The server's accounts.
 pub type Accounts = All<v1::ListUsersRequest>;
 
 /// Suspends or reactivates an account.

@@ -14,7 +14,6 @@ use crate::admin::codes;
 use crate::app::{Cx, Instructor, Job, Rows};
 use crate::ui::keys::{ADD, EDIT, IMPORT};
 
-/// Returns the screen that lists all accounts on the server.
 pub fn list() -> impl Screen<Instructor> {
     ListScreen::new(List)
 }

@@ -21,7 +21,6 @@ const NO_ACCESSES: &str = "No staff member has opened a submission yet.";
 pub struct AuditTrail {
     /// Which entries to list. An empty course stands for the whole server.
     pub filter: v1::ListAuditRequest,
-    /// The maximum number of entries.
     pub limit: usize,
 }
 
@@ -42,7 +41,6 @@ impl Query for AuditTrail {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Accesses {
     pub filter: v1::ListAccessesRequest,
-    /// The maximum number of accesses.
     pub limit: usize,
 }
 

@@ -39,7 +39,6 @@ fn to_csv(codes: &[v1::IssuedCode]) -> Vec<u8> {
     csv.into_inner().expect("writing to memory cannot fail")
 }
 
-/// The message shown when no codes were created.
 const NO_CODES: &str = "No codes were created: everyone has signed in already or has a valid code.";
 
 /// Explains how many people were skipped when codes were issued, and how they can get a code. Returns `None` if nobody

@@ -157,7 +157,6 @@ fn count(accounts: u32) -> String {
     text::count(accounts, "account", "accounts")
 }
 
-/// Converts a single sign-on link to JSON.
 pub fn to_json(link: &v1::AccountLink) -> Value {
     json!({
         "person": json::person(link.person.as_ref()), "provider": link.provider, "subject": link.subject,

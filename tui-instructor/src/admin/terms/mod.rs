@@ -11,7 +11,6 @@ pub mod tests;
 use lectern_frontend::session::All;
 use lectern_proto::v1::{self};
 
-/// All academic terms.
 pub type Terms = All<v1::ListTermsRequest>;
 
 /// Deletes the term with this name or id.

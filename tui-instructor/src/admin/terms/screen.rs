@@ -15,7 +15,6 @@ use super::{Terms, delete};
 use crate::app::{Cx, FormScreen, Instructor, Job, Rows};
 use crate::ui::keys::{ADD, DELETE, EDIT};
 
-/// Returns the screen that lists the academic terms.
 pub fn list() -> impl Screen<Instructor> {
     ListScreen::new(List)
 }

@@ -28,7 +28,6 @@ const MAX_COPIES: u32 = 52;
 /// The copies to make of an assignment. They are numbered in sequence (`lab2`, `lab3`, …) and due a week apart.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Copies {
-    /// The assignment to copy.
     pub source: AssignmentRef,
     /// The first copy's short name.
     pub slug: String,
@@ -36,7 +35,6 @@ pub struct Copies {
     pub title: String,
     /// The first copy's due date.
     pub due_at_ms: Option<i64>,
-    /// The number of copies.
     pub count: u32,
     /// Whether students can see the copies.
     pub published: bool,

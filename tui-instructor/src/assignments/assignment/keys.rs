@@ -31,7 +31,6 @@ const ASSIGNMENTS: Group = Group {
 pub const ASSIGNMENTS_SCOPE: Scope =
     Scope { name: "assignments", title: "Course: assignments", groups: &[&ASSIGNMENTS, &BY_SECTION, &COURSE, &LIST] };
 
-/// Makes one copy of the selected assignment, or a series of weekly copies.
 pub const DUPLICATE: Action =
     Action::new("duplicate", &["d"], "duplicate", "Duplicate the assignment, or repeat it weekly.").in_bar();
 pub const MOVE_DATES: Action =

@@ -25,7 +25,6 @@ use crate::ui::keys::{ADD, BUILD, DELETE, EDIT, LIVE_QUIZ, PUBLISH, QUIZ, SELECT
 use crate::ui::labels;
 use crate::ui::section_filter::SectionFilter;
 
-/// Lists a course's assignments.
 pub struct Assignments {
     course: String,
     sections: SectionFilter<v1::Assignment>,

@@ -68,7 +68,6 @@ pub fn update(
 pub struct Update {
     /// The request, without an upload.
     pub request: v1::UpdateAssignmentRequest,
-    /// The new files.
     pub attachments: Attachments,
 }
 
@@ -131,7 +130,6 @@ impl<C: Change> Change for Several<C> {
     }
 }
 
-/// Excuses students from an assignment.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Excuse {
     pub hw: AssignmentRef,

@@ -5,7 +5,6 @@ use lectern_tui_kit::action::{Action, Group, ROWS, Scope};
 use crate::messages::to_students::keys::TO_STUDENT;
 use crate::ui::keys::BY_SECTION;
 
-/// Marks the selected student as present, which gives full points.
 pub const PRESENT: Action =
     Action::new("present", &["y"], "present", "Give the student all points, and go to the next.").in_bar();
 pub const ABSENT: Action =
@@ -16,10 +15,8 @@ pub const ADD_GUEST: Action =
     Action::new("guest", &["a"], "add guest", "Add a student from another section, or give partial credit.");
 pub const ROOM_CODE: Action =
     Action::new("room-code", &["K"], "room code", "Show a new code that students enter to check in.").in_bar();
-/// Switches between the attendance list and a view of only the room code, for a projector.
 pub const SHOW_CODE: Action =
     Action::new("show-code", &["tab"], "code/list", "Show only the room code, for a projector, or the list.").in_bar();
-/// Marks everyone who has no mark yet as present.
 pub const REST_PRESENT: Action =
     Action::new("rest-present", &["Y"], "rest present", "Mark everyone else as present.").in_bar();
 /// Stops accepting the room code, and marks the students who haven't checked in as absent.

@@ -7,9 +7,7 @@ use crate::ui::keys::{ADD, DELETE, EDIT, PUBLISH, SELECT_ROW};
 pub const REHEARSE: Action =
     Action::new("try", &["t"], "try as student", "See the page or take the quiz as a student. Nothing is saved.")
         .in_bar();
-/// Swaps the selected row with the one above.
 pub const MOVE_UP: Action = Action::new("move-up", &["K"], "move up", "Move the criterion, test or question up.");
-/// Swaps the selected row with the one below.
 pub const MOVE_DOWN: Action =
     Action::new("move-down", &["J"], "move down", "Move the criterion, test or question down.");
 const BUILDER: Group = Group {
@@ -22,6 +20,5 @@ pub const BUILDER_SCOPE: Scope =
     Scope { name: "builder", title: "Building an assignment", groups: &[&BUILDER, &MOVES] };
 
 const PICKING: Group = Group { name: "pick-questions", title: "Choosing questions", actions: &[SELECT_ROW] };
-/// Key bindings for choosing a quiz's questions from the bank.
 pub const PICK_QUESTIONS_SCOPE: Scope =
     Scope { name: "pick-questions", title: "Choosing questions", groups: &[&PICKING, &LIST] };

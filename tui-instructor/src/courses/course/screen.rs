@@ -15,7 +15,6 @@ use crate::app::{Cx, Instructor, Rows, open};
 use crate::people::roster;
 use crate::ui::keys::{DELETE_COURSE, IMPORT};
 
-/// Lists all courses on the server.
 pub struct Courses;
 
 impl Listing<Instructor> for Courses {

@@ -24,7 +24,6 @@ use crate::ui::import::Preview;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct CopyOptions {
-    /// The course to copy.
     pub from: String,
     pub to: String,
     /// The new day for the course's earliest date, such as `2027-04-12`. All other dates move by the same amount.
@@ -36,7 +35,6 @@ pub struct CopyOptions {
     pub term: String,
     /// The new course's instructor. If empty, the caller becomes the instructor.
     pub instructor: String,
-    /// Whether announcements are copied.
     pub announcements: bool,
     /// Whether to add the missing parts if a course with the new slug already exists.
     pub add: bool,

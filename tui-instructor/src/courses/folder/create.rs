@@ -49,7 +49,6 @@ pub struct Outcome {
 }
 
 impl Outcome {
-    /// Returns the differences as a paragraph to append to a message.
     pub fn differences_text(&self) -> String {
         self.differences.as_ref().map_or_default(|text| format!("\n\n{text}"))
     }

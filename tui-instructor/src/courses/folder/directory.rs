@@ -24,7 +24,6 @@ use super::sources;
 /// The maximum number of problems to list in the error for an invalid folder.
 const MAX_PROBLEMS: usize = 50;
 
-/// A course folder on disk.
 pub struct Directory {
     pub folder: Folder,
     paths: Paths,

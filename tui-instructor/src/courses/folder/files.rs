@@ -31,7 +31,6 @@ pub enum Place {
     Zipped(v1::FileRef),
 }
 
-/// The location of each file, keyed by the digest of its content.
 pub type Places = BTreeMap<String, Place>;
 
 /// The source of a course's files.

@@ -17,7 +17,6 @@ const IGNORE_FILE: &str = ".ignore";
 /// In [`IGNORE_FILE`], each line of this form names a pulled file: `# course file: PATH`.
 const PULLED: &str = "# course file: ";
 
-/// The files of a directory.
 pub struct Listing {
     pub root: PathBuf,
     /// Maps each file's name, normalized to Unicode's composed form (NFC), to its actual path on disk.

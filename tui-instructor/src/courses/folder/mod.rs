@@ -66,7 +66,6 @@ async fn with_listener<T>(session: &Session, work: impl AsyncFnOnce(Listener<'_>
     result
 }
 
-/// Converts a problem with a course's content to an error.
 fn invalid(problem: impl Into<lectern_course::Problem>) -> Error {
     let problem: lectern_course::Problem = problem.into();
     Error::local_file(problem.to_string())

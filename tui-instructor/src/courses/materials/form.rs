@@ -27,7 +27,6 @@ fn module_field(modules: &[v1::Module]) -> Field {
     Field::choice("module", "Module", std::iter::once(none).chain(options))
 }
 
-/// Builds the form for adding a material.
 pub fn add(course: &str, modules: &[v1::Module], zone: TimeZone) -> FormScreen {
     let form = Form::new([
         Field::paths("file", "File").required().hint("PDF, text, Markdown, or anything else"),

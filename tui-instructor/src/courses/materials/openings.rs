@@ -17,7 +17,6 @@ use crate::app::previews::{self, Pane};
 use crate::app::{Cx, Instructor, Rows};
 use crate::ui::section_filter::SectionFilter;
 
-/// Returns the screen that lists the students who opened a material.
 pub fn list(course: &str, material: &v1::Material) -> impl Screen<Instructor> + use<> {
     let query = All(v1::ListOpeningsRequest {
         course: course.to_owned(),

@@ -161,7 +161,6 @@ fn describe_saved(extension: &v1::Override, zone: &TimeZone, now_ms: i64) -> Str
     }
 }
 
-/// Returns whether the extension has no student or section yet.
 fn is_new(extension: &v1::Override) -> bool {
     extension.student.is_none() && extension.section.is_empty()
 }

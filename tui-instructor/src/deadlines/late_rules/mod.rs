@@ -26,11 +26,8 @@ use crate::rule_change::ConsentArgs;
 /// Something that can have a late rule.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Owner {
-    /// The course.
     Course,
-    /// An assignment group.
     Group(Box<v1::AssignmentGroup>),
-    /// An assignment.
     Assignment(Box<v1::Assignment>),
 }
 
@@ -49,7 +46,6 @@ pub struct LateRules {
     pub course: String,
     /// The grading policy, its revision, and the course's assignment groups.
     pub grading: v1::GetGradingPolicyResponse,
-    /// The assignments.
     pub assignments: Vec<v1::Assignment>,
 }
 
@@ -59,7 +55,6 @@ impl LateRules {
         Ok(Self { course: course.into(), grading: Policy::of(course).run(session).await?, assignments: Vec::new() })
     }
 
-    /// Returns the course's grading policy.
     pub fn policy(&self) -> v1::GradingPolicy {
         self.grading.policy.clone().unwrap_or_default()
     }
@@ -177,7 +172,6 @@ impl Owner {
     }
 }
 
-/// All late rules of a course.
 #[derive(Clone, Debug, PartialEq)]
 pub struct CourseRules {
     /// The course's slug.

@@ -9,9 +9,7 @@ pub const ADD_PERIOD: Action =
 const OUTAGES_GROUP: Group = Group { name: "outages", title: "Outages", actions: &[ADD_PERIOD] };
 pub const OUTAGES_SCOPE: Scope = Scope { name: "outages", title: "Outages", groups: &[&OUTAGES_GROUP, &LIST] };
 
-/// Lengthens the extension for an outage by one hour.
 pub const MORE_TIME: Action = Action::new("more", &["+", "l", "right"], "more time", "Give an hour more.").in_bar();
-/// Shortens the extension for an outage by one hour.
 pub const LESS_TIME: Action = Action::new("less", &["-", "h", "left"], "less time", "Give an hour less.");
 /// After an outage, dates within a certain period are extended. This action lengthens that period by half a day.
 pub const MORE_DATES: Action =

@@ -7,7 +7,6 @@ use lectern_frontend::session::{Error, Result};
 use lectern_frontend::text;
 use lectern_proto::v1::{self, GradeChange};
 
-/// The maximum number of scores that a refusal lists.
 const MAX_LISTED: usize = 10;
 
 /// What a file's scores already include.
@@ -25,7 +24,6 @@ pub enum ScoreKind {
 /// What the user has said about a file's scores.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Choices {
-    /// What the scores include.
     pub kind: ScoreKind,
     /// Whether the scores are before curves, whatever `kind` says.
     pub keep_curve: bool,

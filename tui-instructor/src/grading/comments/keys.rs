@@ -4,7 +4,6 @@ use lectern_tui_kit::action::{Action, Group, LIST, Scope};
 
 use crate::ui::keys::{ADD, DELETE};
 
-/// Starts or stops sharing a saved comment with the course's other graders.
 pub const SHARE: Action =
     Action::new("share", &["S"], "share", "Share the comment with all graders of the course, or stop sharing it.")
         .in_bar();

@@ -21,7 +21,6 @@ use crate::ui::roles;
 /// Passes the selected comment back to the screen that opened the library.
 pub type ChosenComment = Rc<RefCell<Option<String>>>;
 
-/// Lists the saved comments of a course.
 pub struct Comments {
     course: String,
     /// The feedback being written on the grading screen. The user can save it as a new comment.

@@ -20,7 +20,6 @@ use crate::ui::fields::reason;
 use crate::ui::keys::EDIT;
 use crate::ui::labels;
 
-/// Lists the graders of an assignment.
 pub struct Graders {
     pub hw: AssignmentRef,
 }

@@ -22,7 +22,6 @@ use crate::app::{Cx, Instructor};
 use crate::grading::score_notes;
 use crate::rule_change::ScoreReview;
 
-/// The outcome of an effect.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Message {
     /// Saving a grade or rubric scores failed with a transient error, and will be retried.

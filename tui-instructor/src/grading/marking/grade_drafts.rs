@@ -27,7 +27,6 @@ pub enum StoredDraft {
     /// Rubric scores. Deserialization can safely try this variant first, because the variant requires a `marks` field
     /// that other drafts don't have.
     ByRubric(sheet::RubricInput),
-    /// A line comment.
     Comment(Comment),
     /// A single overall score. Must come last, since it has no required fields and would match any draft.
     Whole(GradeInput),
@@ -36,7 +35,6 @@ pub enum StoredDraft {
 /// An unsaved comment on a line of a submission.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Comment {
-    /// The attempt that the comment is on.
     pub attempt: u32,
     /// The file that the comment is on, or empty for the submission's text.
     pub file_id: String,
@@ -56,7 +54,6 @@ pub struct Comment {
     pub text: String,
 }
 
-/// Returns the path of a grader's draft file for an assignment.
 pub fn path(session: &Session, username: &str, hw: &AssignmentRef) -> PathBuf {
     local_drafts::file(session, username, "typed-grades", &format!("{}\n{}", hw.course, hw.assignment))
 }

@@ -16,10 +16,8 @@ pub const UNGRADED: Action =
     Action::new("ungraded", &["w"], "to grade only", "Show only work that needs a grade, or all students.").in_bar();
 pub const NOT_SUBMITTED: Action =
     Action::new("not-submitted", &["n"], "not submitted", "Show only the students who haven't submitted, or all.");
-/// Posts the assignment's grades, so that students can see them.
 pub const POST: Action =
     Action::new("post", &["P"], "post", "Show the grades of this assignment to students.").in_bar();
-/// Toggles between showing only the students assigned to this grader and showing all students.
 pub const MY_STUDENTS_ONLY: Action = Action::new("mine", &["m"], "yours only", "Show only your own students, or all.");
 pub const GRADERS: Action =
     Action::new("graders", &["A"], "graders", "Show each grader's students, progress and mean score.");
@@ -75,7 +73,6 @@ pub const NEXT_FROM_TEXT: Action = Action::new(
     "Save and go to the next student, also while you write feedback.",
 )
 .in_text();
-/// Saves the grade and moves to the previous student, even while typing feedback.
 pub const PREVIOUS_FROM_TEXT: Action = Action::new(
     "previous-from-text",
     &["alt-p", "f7"],
@@ -130,7 +127,6 @@ pub const EDIT_FEEDBACK: Action =
     Action::new("editor", &["e"], "editor", "Write the feedback in your own editor ($VISUAL, $EDITOR).");
 /// Gives full points. With a rubric, only the selected criterion gets full points.
 pub const FULL_POINTS: Action = Action::new("full", &["="], "full points", "Give all points.");
-/// Gives full points. With a rubric, every criterion that has no score yet gets full points.
 pub const FULL_POINTS_FOR_REST: Action = Action::new(
     "full-rest",
     &["A"],
@@ -138,13 +134,11 @@ pub const FULL_POINTS_FOR_REST: Action = Action::new(
     "Give full points. With a rubric, fill each criterion that has no score.",
 )
 .in_bar();
-/// Discards the unsaved input for this student.
 pub const REVERT: Action = Action::new("revert", &["u"], "undo", "Undo what you typed for this student.");
 pub const NEXT_PART: Action =
     Action::new("next-file", &["v"], "next file", "Show the next file of the submission.").in_bar();
 pub const PREVIOUS_PART: Action =
     Action::new("previous-file", &["V"], "previous file", "Show the previous file of the submission.");
-/// Shows the previous attempt, wrapping around from the first to the latest.
 pub const ATTEMPTS: Action = Action::new(
     "attempts",
     &["<"],

@@ -14,7 +14,6 @@ use crate::app::effects::Effect;
 use crate::app::model::{AssignmentRef, WorkRef};
 use crate::grading::marking::grade_drafts::{Comment, Drafts, StoredDraft};
 
-/// Identifies a line in a submission.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct LineRef {
     pub work_ref: WorkRef,
@@ -43,7 +42,6 @@ struct PendingComment {
 #[derive(Default)]
 pub struct PendingComments {
     by_line: BTreeMap<LineRef, PendingComment>,
-    /// The comment currently being edited.
     editing: Option<(LineRef, PendingComment)>,
 }
 

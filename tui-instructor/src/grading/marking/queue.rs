@@ -49,7 +49,6 @@ use crate::ui::keys::{LIVE_QUIZ, OVERRIDE, QUIZ, SECTION_FILTER, SELECT_ROW, STU
 use crate::ui::section_filter::SectionFilter;
 use crate::ui::{labels, names, records};
 
-/// The message shown when the course has no students.
 const NO_STUDENTS: &str = "This course has no students yet.";
 
 /// The width of the grading progress bar, in cells.
@@ -62,7 +61,6 @@ const MIN_HEIGHT_FOR_FULL_HEADER: u16 = 12;
 /// The students' own extensions by username. The table's columns share them with the screen.
 type Extensions = Rc<RefCell<BTreeMap<String, v1::OverrideSettings>>>;
 
-/// Which students the list shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Shown {
     All,
@@ -234,7 +232,6 @@ impl QueueScreen {
         Posting { hw: &self.hw, assignment: self.assignment.value(), rows: self.rows() }
     }
 
-    /// Opens the extension form for the selected students.
     fn open_extension_form(&self, cx: &mut Cx<'_>) {
         let mut students: Vec<_> = self.list.table().targets().iter().filter_map(|row| row.submitter.clone()).collect();
         if students.len() > 1 {

@@ -27,9 +27,7 @@ pub struct GradeInput {
 pub struct Save {
     /// The idempotency key, reused for every retry.
     pub key: String,
-    /// The request that was sent.
     pub request: v1::SetGradeRequest,
-    /// The save's progress or outcome.
     pub state: SaveState,
     /// A newer grade that is queued to be sent after this one.
     pub next: Option<ParsedGrade>,
@@ -37,11 +35,9 @@ pub struct Save {
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum SaveState {
-    /// The request is in flight.
     Pending,
     /// The request failed with a transient error, and is retried automatically.
     Waiting(Failure),
-    /// The cluster saved the grade.
     Saved,
     /// The cluster refused the grade. The input was moved back into a [`GradeInput`].
     Failed(Failure),
@@ -55,7 +51,6 @@ pub struct ParsedGrade {
     pub attempt: u32,
     /// Whether the grade applies to this student only, rather than to their team.
     pub individual: bool,
-    /// Whether the late deduction is waived.
     pub waived: bool,
 }
 

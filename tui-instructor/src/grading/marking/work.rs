@@ -43,7 +43,6 @@ pub struct Work {
 /// The content of a submitted file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FileText {
-    /// Plain text.
     Text(String),
     /// A notebook, split into cells.
     Notebook(Notebook),
@@ -126,7 +125,6 @@ fn without_files(answer: v1::GetMarkingResponse) -> Work {
     Work { submission, marking: answer.marking, ..Work::default() }
 }
 
-/// The content of a submitted file.
 #[derive(Clone, Debug, PartialEq)]
 pub struct FileContent {
     pub file: v1::FileRef,

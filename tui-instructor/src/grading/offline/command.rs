@@ -23,11 +23,9 @@ use crate::gate::{self, Destination, File, Gate, Pass};
 use crate::grading::grades::EXCUSED_NOTE;
 use crate::grading::offline::args::{FeedbackCommand, UploadFeedbackArgs};
 
-/// The maximum number of students in one call.
 const MAX_BATCH_STUDENTS: usize = 200;
 /// The maximum number of file uploads in one call. The server limits how many uploads each account can have open.
 const MAX_BATCH_UPLOADS: usize = 10;
-/// The maximum size of the feedback text in one call, in bytes.
 const MAX_BATCH_TEXT_BYTES: usize = 1 << 20;
 
 pub async fn run(command: FeedbackCommand, session: &Session) -> Result<()> {

@@ -19,7 +19,6 @@ use super::sheet::{Baseline, Sheet};
 use super::{FetchedState, GRADES, Layout, TIMESTAMP};
 use crate::ui::records::summaries;
 
-/// The maximum number of submissions to request concurrently.
 const MAX_CONCURRENT_REQUESTS: usize = 4;
 
 /// Saves the attempt that counts for each student. Fetching again adds new work and removes work that no longer counts.
@@ -27,7 +26,6 @@ const MAX_CONCURRENT_REQUESTS: usize = 4;
 #[derive(Clone, Debug, PartialEq)]
 pub struct Download {
     pub assignment: AssignmentRef,
-    /// The folder to save into.
     pub dir: PathBuf,
     /// Whether to replace files that were edited locally.
     pub force: bool,
@@ -39,7 +37,6 @@ pub struct Download {
     pub section: Option<String>,
 }
 
-/// The outcome of a [`Download`].
 #[derive(Default)]
 pub struct Downloaded {
     /// The number of students who have submitted.

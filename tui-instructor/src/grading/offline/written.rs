@@ -22,7 +22,6 @@ const PSEUDONYM_PREFIX: &str = "anon~";
 /// The advice appended to the error message when the folder contains mistakes.
 const NOTHING_SAVED: &str = "nothing was saved. Correct this, or save the others with --skip-bad-rows";
 
-/// The feedback found in a grading folder.
 pub(super) struct FolderFeedback {
     pub(super) edited: Vec<EditedFeedback>,
     /// Students whose feedback the grader hasn't edited.

@@ -79,7 +79,6 @@ fn score_hint(regrade: &v1::Regrade) -> String {
     }
 }
 
-/// Builds the form for reassigning a regrade request to another staff member.
 pub fn reassign_form(thread: &v1::Thread) -> FormScreen {
     let field =
         Field::picker("user", "To", Kind::Staff.of(&thread.course_slug)).hint("empty: the course's instructors");

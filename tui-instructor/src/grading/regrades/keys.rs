@@ -10,7 +10,6 @@ pub const GRANT: Action =
 pub const DENY: Action = Action::new("deny", &["x"], "decline", "Decline the request with a comment.").in_bar();
 pub const REASSIGN: Action =
     Action::new("route", &["m"], "reassign", "Reassign the request to another staff member.").in_bar();
-/// Opens the submission that a regrade request refers to.
 pub const SEE_WORK: Action =
     Action::new("work", &["w"], "work", "Open the submission, its grade and its feedback.").in_bar();
 /// The actions that only regrade requests have in the list of requests.

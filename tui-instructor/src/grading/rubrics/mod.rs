@@ -14,7 +14,6 @@ use lectern_frontend::text;
 use lectern_proto::v1;
 use lectern_proto::v1::{Criterion, EventKind};
 
-/// An assignment's rubric.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Rubric {
     pub hw: AssignmentRef,

@@ -47,7 +47,6 @@ pub async fn warn_about_typed(hw: &AssignmentRef, session: &Session) {
 /// A regrade on a screen, followed by its notes.
 #[derive(Clone, Debug, PartialEq)]
 pub struct WithNote<C> {
-    /// The regrade.
     pub change: C,
     pub hw: AssignmentRef,
     /// The regraded student, or `None` for the whole class.
@@ -67,7 +66,6 @@ impl<C: Change> Change for WithNote<C> {
     }
 }
 
-/// Appends a note, if there is one, to a message.
 pub fn append(message: String, note: Option<String>) -> String {
     match note {
         Some(note) => format!("{message} {note}"),
@@ -75,7 +73,6 @@ pub fn append(message: String, note: Option<String>) -> String {
     }
 }
 
-/// Returns the username of the note's student.
 pub fn username(note: &v1::ScoreNote) -> String {
     note.student.as_ref().map_or_default(|student| text::clean(&student.username))
 }

@@ -15,13 +15,10 @@ use super::report::Pair;
 use super::work::ComparedWork;
 use crate::ui::records::summaries;
 
-/// The maximum number of pairs of similar submissions to list.
 const MAX_PAIRS: usize = 1_000;
 
-/// Options for comparing an assignment's submissions with JPlag.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CompareOptions {
-    /// The assignment whose submissions are compared.
     pub assignment: AssignmentRef,
     /// The folder for the exported submissions and JPlag's result.
     pub dir: PathBuf,
@@ -40,7 +37,6 @@ impl CompareOptions {
     }
 }
 
-/// The outcome of a comparison.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Comparison {
     /// The shell command that runs JPlag on the exported submissions. `None` if nothing was exported.

@@ -27,7 +27,6 @@ pub const RESULT: &str = "similar.jplag";
 /// The previous result is renamed to this when the work is exported again.
 const PREVIOUS_RESULT: &str = "similar-previous.jplag";
 
-/// The outcome of an export.
 pub struct Exported {
     /// The language that JPlag should parse.
     pub language: &'static str,
@@ -173,7 +172,6 @@ fn lines_of_code(text: &str) -> usize {
     text.lines().map(str::trim).filter(is_code).count()
 }
 
-/// Returns the most common language among `paths`, based on their extensions.
 fn most_common_language<'a>(paths: impl Iterator<Item = &'a str>) -> &'static str {
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
     for language in paths.filter_map(language_of) {

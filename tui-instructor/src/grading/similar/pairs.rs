@@ -18,7 +18,6 @@ use super::layout::{self, ComparedSubmission};
 use super::report::{LineRange, Pair, Passage, Report};
 use crate::ui::records::summaries;
 
-/// The maximum number of passages to list in a case.
 const MAX_CASE_PASSAGES: usize = 50;
 
 /// A pair with its passages.

@@ -74,7 +74,6 @@ pub fn form(hw: &AssignmentRef) -> FormScreen {
     .note("JPlag (github.com/jplag/JPlag) runs on this computer. Delete the folder when you are done.")
 }
 
-/// Lists the pairs of similar submissions.
 pub struct SimilarScreen {
     options: CompareOptions,
     /// The command line that the user can run to compare the exported submissions with JPlag.

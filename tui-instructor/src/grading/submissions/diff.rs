@@ -25,12 +25,9 @@ const SEARCH_TIMEOUT: Duration = Duration::from_millis(500);
 /// The placeholder file name for work that was submitted as text instead of as a file.
 const TEXT_NAME: &str = "(text)";
 
-/// The differences between two attempts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Diff {
-    /// The number of the old attempt.
     pub from: u32,
-    /// The number of the new attempt.
     pub to: u32,
     /// The files that differ, sorted by name.
     pub files: Vec<FileDiff>,
@@ -50,7 +47,6 @@ pub struct FileDiff {
 /// Selects the older of the two attempts to compare.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Base {
-    /// The attempt with this number.
     Attempt(u32),
     /// The latest attempt with a number below this one. `Before(0)` selects the attempt that precedes the newer of the
     /// two being compared.
@@ -212,7 +208,6 @@ impl Diff {
         std::iter::once(self.summary() + "\n").chain(files).collect::<Vec<_>>().join("\n")
     }
 
-    /// Converts the differences to JSON.
     pub fn to_json(&self) -> Value {
         let file = |file: &FileDiff| {
             json!({

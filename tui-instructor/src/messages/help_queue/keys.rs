@@ -16,7 +16,6 @@ pub const CANT_FIND: Action = Action::new(
     "Tell the student that you can't find them, and pause their ticket.",
 )
 .in_bar();
-/// Lets the taken tickets wait again.
 pub const PUT_BACK: Action =
     Action::new("put-back", &["b"], "put back", "Put those whom you have taken back in the queue.");
 pub const ANSWER: Action =

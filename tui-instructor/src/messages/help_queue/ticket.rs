@@ -30,7 +30,6 @@ pub struct Details {
     pub files: Vec<(String, Option<String>)>,
     /// The tutor's latest answers, newest first.
     pub hints: Vec<Hint>,
-    /// Whether the user may grade the student's work.
     pub can_grade: bool,
     pub has_rubric: bool,
 }

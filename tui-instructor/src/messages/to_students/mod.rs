@@ -16,7 +16,6 @@ const MAX_LINK_BYTES: usize = 2_000;
 /// What a `mailto:` link must escape in a header's value (RFC 6068, section 2).
 const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'@');
 
-/// A student to whom the user wants to write.
 #[derive(Clone, Debug, PartialEq)]
 struct Recipient {
     person: v1::PersonRef,

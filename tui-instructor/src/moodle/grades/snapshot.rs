@@ -69,7 +69,6 @@ impl Snapshot {
     }
 }
 
-/// The place of a column's snapshot.
 pub(super) struct SnapshotFile(PathBuf);
 
 impl SnapshotFile {

@@ -11,7 +11,6 @@ pub const ROLE: Action = Action::new("role", &["e"], "role", "Edit a person's ro
 pub const REMOVE: Action =
     Action::new("remove", &["x"], "remove", "Remove a person from the course. Their work and grades are kept.")
         .in_bar();
-/// Opens the join codes, which students use to enrol themselves.
 pub const JOIN_CODES: Action =
     Action::new("join-codes", &["J"], "join codes", "Show the codes that students use to join.").in_bar();
 pub const TEAM_SETS: Action =

@@ -42,7 +42,6 @@ pub fn has_page(who: &v1::Enrollment) -> bool {
         && !matches!(who.state(), v1::EnrollmentState::Inactive | v1::EnrollmentState::Deleted)
 }
 
-/// Returns the display label for an enrolment's state.
 fn state_label(row: &v1::Enrollment) -> &'static str {
     match row.state() {
         v1::EnrollmentState::Invited => "invited",

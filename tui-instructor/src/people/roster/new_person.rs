@@ -15,7 +15,6 @@ const FIRST_LINE: u64 = 2;
 pub struct AddNewPerson {
     /// The full name.
     pub name: String,
-    /// The email address.
     pub email: String,
     /// The id in the registrar's system. It may be empty, and an existing account keeps its own.
     pub student_id: String,

@@ -195,7 +195,6 @@ impl Screen<Instructor> for StudentScreen {
     }
 }
 
-/// Returns the style of an assignment's status.
 pub fn status_style(work: &StudentWork, ctx: &RenderContext) -> Style {
     match work.status() {
         "missing" => ctx.theme.bad,

@@ -48,7 +48,6 @@ impl TeamFile {
         Ok(Self { request, contents })
     }
 
-    /// Returns the notes about the file.
     pub fn notes(&self) -> &[Note] {
         &self.contents.notes
     }

@@ -94,7 +94,6 @@ pub(super) fn teams_of(course: &str, set: &str, max_size: u32) -> impl Screen<In
     ListScreen::new(TeamList { teams: Teams::of(course, set), max_size, filter: SectionFilter::new(course) })
 }
 
-/// The list of the teams in one set.
 struct TeamList {
     teams: Teams,
     /// The most members that a team should have, or 0 for any number.

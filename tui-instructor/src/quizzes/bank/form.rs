@@ -51,7 +51,6 @@ pub fn question(before: ItemContent, save: impl Fn(ItemContent) -> Job + 'static
     .preview(move |form, width, ctx| preview(&read(form, &shown), width, ctx))
 }
 
-/// Builds the form for a new question in the bank.
 pub fn add(course: &str) -> FormScreen {
     let course = course.to_owned();
     question(blank(), move |content| add_job(&course, vec![content]))

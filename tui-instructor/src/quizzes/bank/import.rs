@@ -133,7 +133,6 @@ impl Import for v1::CreateItemsRequest {
     }
 }
 
-/// Builds the preview row for a question that would be added.
 fn question_row(question: &Question) -> v1::ImportRow {
     let item = &question.content;
     v1::ImportRow {

@@ -33,7 +33,6 @@ pub type SelectedQuestions = Rc<RefCell<Vec<u32>>>;
 pub enum Shelf {
     /// The questions that quizzes can use.
     Active,
-    /// The archived questions.
     Archive,
     /// The questions that were drafted, and that nobody has approved yet.
     Drafts,
@@ -93,7 +92,6 @@ pub struct Update {
     lower: bool,
 }
 
-/// The result of an [`Update`].
 #[derive(Debug, Default)]
 pub struct Updated {
     version: u32,

@@ -26,7 +26,6 @@ use crate::ui::keys::{ADD, EDIT, EDIT_TOML};
 use crate::ui::labels::first_line;
 use crate::ui::writing::ExternalEdit;
 
-/// The initial editor text for a new question.
 const TEMPLATE: &str = r#"# kind: choice, choices, numeric, short_text, ordering or essay
 # Instead of options, numeric has: number = [{ value = 3.14, tolerance = 0.01 }]
 # short_text has: accepted = ["Ada Lovelace"]. An ordering lists its options in the right order.
@@ -45,7 +44,6 @@ right = true
 text = ""
 "#;
 
-/// The screen for browsing and editing a course's question bank.
 pub struct BankScreen {
     course: String,
     shelf: Shelf,

@@ -14,10 +14,8 @@ use super::stuck::StuckStudents;
 use super::{NO_TOPICS, Topics, stuck_screen};
 use crate::app::{Cx, Instructor, Rows};
 
-/// The width of a topic's bar, in cells.
 const BAR_WIDTH: usize = 12;
 
-/// Returns the screen that lists a course's topics.
 pub fn list(course: &str) -> impl Screen<Instructor> + use<> {
     ListScreen::new(List { course: course.to_owned() })
 }

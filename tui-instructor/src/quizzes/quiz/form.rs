@@ -49,7 +49,6 @@ pub fn regrade(hw: &AssignmentRef, item: &v1::ItemStatistics) -> FormScreen {
     .note(notes.join("\n"))
 }
 
-/// Builds the form for regrading all questions on a topic.
 pub fn regrade_topic(hw: &AssignmentRef, topic: String) -> FormScreen {
     // Another answer can only be accepted for one question.
     let rules = &RULES[1..];

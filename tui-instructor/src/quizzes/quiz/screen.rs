@@ -51,7 +51,6 @@ pub struct QuizScreen {
 }
 
 impl QuizScreen {
-    /// Creates the screen for the quiz with the given course and assignment slugs.
     pub fn new(hw: AssignmentRef) -> Self {
         Self {
             results: Live::new(Results(hw.clone())),

@@ -36,7 +36,6 @@ pub struct Failing {
     pub attempt: Attempt,
 }
 
-/// The result of [`Failing`].
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Failures {
     assignment: v1::Assignment,
@@ -47,7 +46,6 @@ pub struct Failures {
     answer: String,
 }
 
-/// A student who fails the test.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct FailingStudent {
     /// A number in place of the name while grading is anonymous.

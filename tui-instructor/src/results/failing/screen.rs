@@ -24,7 +24,6 @@ use crate::ui::keys::{SECTION_FILTER, SELECT_ROW, STUDENT_PAGE};
 use crate::ui::labels;
 use crate::ui::section_filter::SectionFilter;
 
-/// Returns the screen that lists the students who fail a test.
 pub fn list(query: Failing) -> impl Screen<Instructor> + use<> {
     let section =
         SectionFilter::with(&query.hw.course, |it: &FailingStudent, section| section.contains(it.person.as_ref()));

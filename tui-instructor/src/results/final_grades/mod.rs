@@ -165,7 +165,6 @@ impl Change for PostAll {
     }
 }
 
-/// The result of [`PostAll`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Posted {
     /// The number of grades that were posted.

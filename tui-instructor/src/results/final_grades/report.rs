@@ -35,7 +35,6 @@ pub struct Report {
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Student {
-    /// The student's account.
     pub person: v1::PersonRef,
     /// The registrar's id for the student. Empty if the account has none.
     pub sis_user_id: String,
@@ -65,7 +64,6 @@ pub(super) enum Unfinished {
     Missing,
 }
 
-/// The data that a report is built from.
 pub struct Sources<'a> {
     /// The whole gradebook.
     pub book: &'a v1::GetGradebookResponse,

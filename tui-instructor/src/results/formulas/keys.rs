@@ -22,10 +22,8 @@ pub const HURDLE: Action =
     Action::new("hurdle", &["h"], "hurdle", "Require a minimum in one assignment or group to pass.").in_bar();
 const FORMULAS_GROUP: Group =
     Group { name: "formulas", title: "Formulas", actions: &[ADD, EDIT, RESULT_TABLE, CAP, BEST_OF, HURDLE, DELETE] };
-/// Key bindings for the calculated columns and the result table.
 pub const FORMULAS_SCOPE: Scope = Scope { name: "formulas", title: "Formulas", groups: &[&FORMULAS_GROUP, &LIST] };
 
-/// Switches between all grades and the posted ones.
 pub const AS_STUDENT: Action =
     Action::new("as-student", &["v"], "student's view", "Leave out the hidden grades, or include them again.").in_bar();
 const COURSE_GRADE: Group = Group { name: "course-grade", title: "Course grade", actions: &[AS_STUDENT] };

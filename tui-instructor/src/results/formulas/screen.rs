@@ -133,7 +133,6 @@ impl Listing<Instructor> for Formulas {
     }
 }
 
-/// The kind of edit that a form makes to the grading formulas.
 #[derive(Clone)]
 enum Edit {
     /// Edits the calculated column with this name, or adds a column if the name is `None`.
@@ -184,7 +183,6 @@ impl Edit {
         }
     }
 
-    /// Applies the form's input to `policy`.
     fn apply(&self, form: &Form, policy: &mut v1::GradingPolicy) -> Result<(), FieldError> {
         let formula = match self {
             Self::Hurdle => {

@@ -113,7 +113,6 @@ fn keep_section(exported: &[u8], section: &Section) -> Result<Vec<u8>> {
     Ok(lectern_tables::spreadsheet::to_csv(b',', &rows))
 }
 
-/// Prints the gradebook.
 pub async fn show(course: &str, section: &SectionArg, session: &Session) -> Result<()> {
     let mut book = records::gradebook(course, session).await?;
     book.rows = section.filter(course, book.rows, session).await?;

@@ -8,7 +8,6 @@ use crate::ui::keys::{
     SECTION_FILTER, SELECT_ROW, STUDENT_PAGE,
 };
 
-/// Starts typing scores into the gradebook.
 pub const TYPE_SCORES: Action = Action::new(
     "type",
     &["e"],
@@ -37,7 +36,6 @@ pub const IMPORT_GRADES: Action = Action::new(
     "import",
     "Import grades from a CSV file or workbook. You see the changes first.",
 );
-/// Adjusts all scores of the selected assignment by a rule.
 pub const CURVE: Action = Action::new(
     "curve",
     &["~"],
@@ -66,7 +64,6 @@ pub const FINAL_GRADES: Action = Action::new(
     "Show the grade that the registrar will get for each student, and what is unfinished.",
 )
 .in_bar();
-/// Fills Lectern's scores into a gradebook file that was exported from Canvas or Moodle.
 pub const EXPORT_LIKE: Action =
     Action::new("export-like", &["B"], "back to Canvas", "Fill the scores into a gradebook file of Canvas or Moodle.");
 pub const EXPORT_SCORES: Action = Action::new(
@@ -111,5 +108,4 @@ const GRADEBOOK: Group = Group {
 pub const GRADEBOOK_SCOPE: Scope =
     Scope { name: "gradebook", title: "Course: gradebook", groups: &[&GRADEBOOK, &COURSE, &TO_STUDENT, &LIST] };
 
-/// The scope of the statistics screen, which has no keys of its own.
 pub const STATISTICS_SCOPE: Scope = Scope { name: "statistics", title: "Statistics", groups: &[] };

@@ -87,10 +87,8 @@ pub enum SetCell {
         /// The grade's revision when the cell was emptied.
         base_revision: u64,
     },
-    /// An excuse.
     Excuse {
         hw: AssignmentRef,
-        /// The student's id.
         user_id: String,
     },
 }
@@ -107,12 +105,10 @@ pub struct TypedScore {
     pub attempts: u32,
 }
 
-/// The result of [`SetCell`].
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct SavedCell {
     /// The student's grade now. `None` after an excuse.
     pub grade: Option<v1::Grade>,
-    /// Whether the student was excused.
     pub is_excuse: bool,
     /// The number of teammates who got the same score.
     pub teammates: usize,

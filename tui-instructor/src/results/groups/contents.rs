@@ -17,7 +17,6 @@ const WHOLE: i64 = 10_000;
 /// The result in a group that the example starts from.
 const EXAMPLE_PERCENT: i64 = 80;
 
-/// Reads a course's groups and assignments.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LoadContents {
     pub course: String,
@@ -92,7 +91,6 @@ impl Contents {
 /// Creates a group, and moves assignments into it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct CreateFilled {
-    /// The new group.
     pub create: v1::CreateAssignmentGroupRequest,
     /// An update for each of its assignments.
     pub moves: Vec<v1::UpdateAssignmentRequest>,

@@ -22,7 +22,6 @@ type Loaded = Rc<OnceCell<Contents>>;
 
 const NEW_FIELDS: [&str; 5] = ["name", "weight", "contains", "drop_lowest", "bonus"];
 
-/// Builds the form for a new assignment group.
 pub fn create(course: &str) -> FormScreen {
     let contents = Loaded::default();
     let mut fields = settings_fields(course, &v1::AssignmentGroup::default(), &contents);

@@ -17,7 +17,6 @@ use crate::app::{Cx, Instructor, Job, Model, Rows};
 use crate::results::policy::{self, Policy, format_scheme, format_weight, weight_scaling_note};
 use crate::ui::keys::{ADD, DELETE, EDIT};
 
-/// Lists the assignment groups of a course.
 pub struct Groups {
     /// The course's short name.
     pub course: String,

@@ -216,7 +216,6 @@ pub fn work(user: &str) -> Work {
     Work { submission, attempts: 1, ..Work::default() }
 }
 
-/// The number of students per gradebook page.
 pub const PAGE_SIZE: usize = 50;
 
 /// Returns one page of the gradebook. The page token is the index of the page's first student.

@@ -30,7 +30,6 @@ pub const NOW: i64 = 1_795_521_600_000;
 pub const HOUR: i64 = 3_600_000;
 const DAY: i64 = 24 * HOUR;
 
-/// How the fake cluster responds to requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Scenario {
     /// Never responds, so requests stay pending.
@@ -45,9 +44,7 @@ pub enum Scenario {
 
 /// A fake cluster that returns canned responses and records the grades it receives.
 pub struct Fake {
-    /// How the cluster responds to requests.
     pub scenario: Scenario,
-    /// The number of students in the course.
     pub students: usize,
     /// The grade requests received, in order, each with its idempotency key.
     pub grades: Vec<(String, v1::SetGradeRequest)>,

@@ -23,12 +23,10 @@ use ratatui::text::{Line, Span};
 use crate::ui::keys::{FIRST_COLUMN, LAST_COLUMN, LEFT, PAGE_LEFT, PAGE_RIGHT, RIGHT, SECTION_FILTER, SELECT_ROW};
 use shape::Shape;
 
-/// The space between two columns.
 const GAP: u16 = 2;
 /// The width of the pointer that marks the selected row.
 const POINTER_WIDTH: u16 = 2;
 
-/// The maximum width of the name column.
 const MAX_NAME_WIDTH: u16 = 28;
 /// The width of the percentage bar next to each name.
 const BAR_WIDTH: u8 = 10;
@@ -51,7 +49,6 @@ const LOW_PERCENT: i64 = 60;
 /// Describes a value column of the grid.
 #[derive(Clone, Debug)]
 pub struct GridColumn {
-    /// The column header.
     pub title: String,
     /// The value of a perfect score, or 0 if the column has no maximum.
     pub max_value: i64,
@@ -60,10 +57,8 @@ pub struct GridColumn {
     pub is_hidden_while_empty: bool,
 }
 
-/// The content of a grid cell.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct GridCell {
-    /// The text to display.
     pub text: String,
     /// Determines the cell's style.
     pub kind: CellKind,
@@ -72,7 +67,6 @@ pub struct GridCell {
 /// The kind of value in a cell, which determines its style.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum CellKind {
-    /// An ordinary value.
     #[default]
     Plain,
     /// An unimportant value, drawn dimmed.
@@ -83,7 +77,6 @@ pub enum CellKind {
     Bad,
 }
 
-/// Provides the data for one row of the grid.
 pub trait GridRow {
     /// Returns the row's unique key. The selection follows this key when rows move.
     fn key(&self) -> &str;
@@ -94,7 +87,6 @@ pub trait GridRow {
     /// Returns the text used to sort by name and to match the filter.
     fn search_text(&self) -> String;
 
-    /// Returns the names of the row's sections.
     fn sections(&self) -> Vec<&str> {
         Vec::new()
     }
@@ -364,7 +356,6 @@ impl<R: GridRow> Grid<R> {
         self.rearrange();
     }
 
-    /// Selects the first row in display order.
     pub fn select_first_row(&mut self) {
         self.cursor.select(0, self.shown_rows.len());
     }
@@ -480,7 +471,6 @@ impl<R: GridRow> Grid<R> {
         }
     }
 
-    /// Draws the row of column means.
     fn view_mean(&self, area: Rect, layout: &RowLayout, canvas: &mut Canvas<'_>) {
         let ctx = canvas.ctx;
         let mut line = text::pad("  mean", layout.start.into(), ctx.glyphs.ellipsis);

@@ -26,7 +26,6 @@ impl Shape {
         Some([&cell[..point], &cell[point..end], &cell[end..]])
     }
 
-    /// Widens the shape so that `cell` fits.
     pub(super) fn fit(&mut self, cell: &str) {
         match Self::split(cell) {
             Some(parts) => self.parts = std::array::from_fn(|at| self.parts[at].max(text::width(parts[at]))),

@@ -57,7 +57,6 @@ impl<T: Settings> Flags<T> {
         Ok(settings)
     }
 
-    /// Parses flags, for tests.
     #[cfg(test)]
     pub fn parse(flags: &[&str]) -> Result<Self, clap::Error> {
         let command = Self::augment_args(Command::new("test").no_binary_name(true));

@@ -31,7 +31,6 @@ pub const QUESTION_TIMEOUT: Duration = Duration::from_secs(5);
 /// The maximum size of an attempt that is downloaded for a trace.
 const MAX_ATTEMPT_BYTES: u64 = 10 << 20;
 
-/// Why the student gets no trace.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Untraced {
     /// The run has none for this test.

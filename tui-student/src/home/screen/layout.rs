@@ -6,25 +6,21 @@ use ratatui::layout::Rect;
 
 /// From this height, a preview below the sections has room for more than its first lines.
 pub const TALL: u16 = 30;
-/// The number of sections on the home screen.
 pub const SECTIONS: usize = 4;
 /// The minimum width for showing the unread items beside the courses.
 const MIN_TWO_COLUMN_WIDTH: u16 = 76;
 /// The minimum height for showing all sections expanded, each in a frame.
 const MIN_FRAMED_HEIGHT: u16 = 16;
-/// The width that the to-do table needs.
 const TODO_TABLE_WIDTH: u16 = 79;
 /// The minimum height of a preview below the sections.
 const MIN_PREVIEW_HEIGHT: u16 = 4;
 
-/// The areas of the home screen.
 #[derive(Debug)]
 pub struct Layout {
     /// The area of each section. A hidden section has an empty area.
     pub sections: [Rect; SECTIONS],
     /// The area for the preview, if there is enough space for one.
     pub preview: Option<Rect>,
-    /// Whether the sections are drawn with frames.
     pub framed: bool,
 }
 

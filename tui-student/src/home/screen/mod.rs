@@ -96,7 +96,6 @@ pub struct Home {
     /// The preview needs each course's assignments. This set holds the slugs of the courses for which they have already
     /// been requested.
     requested_courses: BTreeSet<String>,
-    /// The quiz attempts in progress.
     running_attempts: task::RunningAttempts,
     quiz_requests: Vec<Ticket<v1::GetQuizResponse>>,
     sign_out_prompt: RequestId,

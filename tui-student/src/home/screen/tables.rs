@@ -10,7 +10,6 @@ use ratatui::text::Line;
 
 use crate::ui::labels;
 
-/// A row of the table of courses.
 pub struct CourseEntry {
     pub row: CourseRow,
     /// The number of unread messages, announcements and notifications.
@@ -19,7 +18,6 @@ pub struct CourseEntry {
     pub has_more: bool,
 }
 
-/// Returns the rows of the table of courses.
 pub fn course_entries(home: &v1::GetHomeResponse, show_past: bool) -> Vec<CourseEntry> {
     let entry = |row: CourseRow| {
         let items = || home.unread.iter().filter(|item| item.course_slug == row.slug());

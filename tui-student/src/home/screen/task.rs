@@ -16,7 +16,6 @@ use crate::quizzes::screen::view::time_left;
 use crate::ui::keys::TESTS;
 use crate::ui::labels;
 
-/// The quiz attempts in progress, by assignment.
 pub type RunningAttempts = BTreeMap<AssignmentRef, v1::QuizAttempt>;
 
 /// How soon a task needs the student's attention. Tasks are listed in this order.
@@ -50,7 +49,6 @@ pub struct Task {
 }
 
 impl Task {
-    /// Returns the course and assignment that this task refers to.
     pub fn assignment_ref(&self) -> AssignmentRef {
         AssignmentRef::new(&self.item.course_slug, &self.item.assignment_slug)
     }
@@ -64,7 +62,6 @@ impl Task {
         self.item.test_summary().is_some_and(|tests| tests.pending)
     }
 
-    /// Returns how urgent the task is at `now_ms`.
     pub fn urgency(&self, now_ms: i64) -> Urgency {
         let item = &self.item;
         let is_past = |at: Option<i64>| at.is_some_and(|at| at <= now_ms);

@@ -38,7 +38,6 @@ pub struct Mastery {
 }
 
 impl Mastery {
-    /// Creates the list for the course with the given slug.
     pub fn new(course: &str) -> Self {
         Self {
             course: course.into(),

@@ -40,7 +40,6 @@ pub struct QuizScreen {
     /// The quiz's assignment, which holds its due date and late penalty.
     assignment: Live<AssignmentDetails>,
     attempts: Table<v1::QuizAttempt>,
-    /// The input field for the access code, while it is open.
     code_input: Option<LineInput>,
     /// The open confirmation prompt for starting a new attempt.
     start_prompt: Option<RequestId>,
@@ -48,7 +47,6 @@ pub struct QuizScreen {
 }
 
 impl QuizScreen {
-    /// Creates the overview screen for a quiz.
     pub fn new(assignment_ref: AssignmentRef) -> Self {
         Self {
             quiz: Live::new(QuizOverview(assignment_ref.clone())),
@@ -77,7 +75,6 @@ impl QuizScreen {
         self.quiz.value()?.quiz.as_ref()
     }
 
-    /// Returns the attempt in progress, if any.
     fn running_attempt(&self) -> Option<&v1::QuizAttempt> {
         let attempts = &self.quiz.value()?.attempts;
         attempts.iter().find(|attempt| attempt.state() == QuizAttemptState::InProgress)

@@ -10,10 +10,8 @@ use lectern_tui_kit::remote::{Failure, RequestId};
 
 use crate::quizzes::answers::{AnswerRequest, PendingAnswer};
 
-/// Whether the answer to a question is saved.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SaveState {
-    /// The question has no answer.
     Unanswered,
     /// The cluster has saved the answer.
     Saved,
@@ -32,12 +30,10 @@ struct Given {
     sent: Option<Answer>,
 }
 
-/// The outcome of a request to save an answer.
 #[derive(Clone, Debug, PartialEq)]
 pub enum SaveOutcome {
     /// The response doesn't belong to any pending request.
     Ignored,
-    /// The answer was saved.
     Saved,
     /// An answer was saved, but the student has changed it since. Holds the number of the question whose newer answer
     /// must be sent.
@@ -60,7 +56,6 @@ impl Sheet {
         self.pending.get(&question.number).map(|pending| &pending.answer).or(question.answer.as_ref())
     }
 
-    /// Returns whether the answer to `question` is saved, being saved, refused or missing.
     pub fn save_state(&self, question: &v1::Question) -> SaveState {
         match self.pending.get(&question.number) {
             Some(pending) if pending.sending.failure().is_some() && !pending.sending.is_under_way() => {
@@ -72,7 +67,6 @@ impl Sheet {
         }
     }
 
-    /// Returns true if there are no unsaved answers.
     pub fn all_saved(&self) -> bool {
         self.pending.is_empty()
     }
@@ -130,7 +124,6 @@ impl Sheet {
         Some(sent)
     }
 
-    /// Returns the save requests for retrying all refused answers.
     pub fn retry_refused(&mut self, questions: &[v1::Question]) -> Vec<AnswerRequest> {
         let refused: Vec<_> =
             questions.iter().filter(|question| self.save_state(question) == SaveState::Refused).collect();
@@ -207,7 +200,6 @@ pub fn is_open(attempt: &v1::QuizAttempt) -> bool {
     attempt.state() == QuizAttemptState::InProgress
 }
 
-/// Formats an answer for use in a message.
 pub fn format_answer(answer: &Answer) -> String {
     if answer.chosen.is_empty() {
         return if answer.text.is_empty() { "nothing".into() } else { answer.text.clone() };

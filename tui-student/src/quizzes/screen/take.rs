@@ -75,7 +75,6 @@ pub struct QuizAttemptScreen {
 }
 
 impl QuizAttemptScreen {
-    /// Creates the screen for attempt `number` of a quiz.
     pub fn new(assignment_ref: AssignmentRef, number: u32) -> Self {
         Self {
             echoes: Echoes::default(),
@@ -141,7 +140,6 @@ impl QuizAttemptScreen {
         }
     }
 
-    /// Goes to the first unanswered question.
     fn go_to_unanswered(&mut self, cx: &mut Cx<'_, Student>) {
         let Some(attempt) = self.attempt.as_ref().filter(|attempt| is_open(attempt)) else { return };
         let unanswered = attempt.questions.iter().position(|question| !is_answered(self.sheet.answer(question)));

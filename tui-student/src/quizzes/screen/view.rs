@@ -103,7 +103,6 @@ fn header_lines(
     to_lines(first).chain(to_lines(second)).chain(marks).collect()
 }
 
-/// Returns a label that says whether the answers are saved.
 fn save_status(screen: &QuizAttemptScreen, ctx: &RenderContext) -> Span<'static> {
     let theme = ctx.theme;
     if let Some(number) = screen.first_refused() {

@@ -29,7 +29,6 @@ const ADVICE: &str = "Send the staff each receipt, and the work exactly as you s
 /// A submission that has a receipt on this machine, but is missing from the server.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Lost {
-    /// The assignment that the work was for.
     pub assignment_ref: AssignmentRef,
     /// The attempt's number before the restore.
     pub attempt: u32,

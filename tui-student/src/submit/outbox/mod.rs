@@ -25,7 +25,6 @@ pub const FULL_DISKS_DELAY: Duration = Duration::from_secs(5);
 /// An outbox item, as shown on the outbox screen.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Queued {
-    /// The item's id in the outbox.
     pub id: String,
     pub assignment_ref: AssignmentRef,
     /// The file names, followed by the text if there is any.
@@ -44,7 +43,6 @@ pub enum QueuedState {
     Refused(String),
     /// The work may already be submitted. Its idempotency keys have expired, so resending it could create a duplicate.
     Uncertain,
-    /// Another account queued the work.
     OtherAccount,
 }
 

@@ -135,7 +135,6 @@ impl Listing<Student> for OutboxListing {
     }
 }
 
-/// Returns a short label for the state of queued work.
 fn state_label(state: &QueuedState) -> String {
     match state {
         QueuedState::Pending => "waiting for the server".into(),

@@ -38,7 +38,6 @@ const QUEUED_IN_EXAM: &str =
 enum Stage {
     /// The student is reviewing the work before sending it.
     Review,
-    /// The work is being sent.
     Sending {
         request: RequestId,
         progress: Option<Progress>,
@@ -49,7 +48,6 @@ enum Stage {
     Done(SubmitResult),
 }
 
-/// Where the files come from.
 #[derive(PartialEq, Eq)]
 enum Source {
     /// The student chose them.
@@ -73,7 +71,6 @@ impl Unaccepted {
     }
 }
 
-/// The screen for reviewing and submitting work for an assignment.
 pub struct SubmitScreen {
     assignment_ref: AssignmentRef,
     text: String,

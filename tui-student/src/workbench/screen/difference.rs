@@ -16,7 +16,6 @@ const MAX_LINES: usize = 500;
 /// Lines above this size aren't diffed by word, which can take quadratic time. Instead, everything after their common
 /// prefix is marked as different.
 const MAX_WORD_DIFF_BYTES: usize = 1_000;
-/// The number of equal lines to show on each side of a difference.
 const CONTEXT_LINES: usize = 2;
 /// A test's input is shown above the diff if it has at most this many lines, and below the diff otherwise.
 const MAX_LEADING_INPUT: usize = 6;

@@ -283,12 +283,10 @@ impl Guard {
     }
 }
 
-/// Returns the values of all numbers in a text.
 fn number_values(text: &str) -> HashSet<String> {
     numbers(text).into_iter().map(|number| number.value).collect()
 }
 
-/// Returns the number of keywords in a phrase.
 fn keyword_count(phrase: &[Word]) -> usize {
     let is_keyword =
         |word: &&Word| word.text.chars().count() >= MIN_KEYWORD_LETTERS || word.text.starts_with(has_no_spaces);

@@ -29,7 +29,6 @@ use crate::questions::html::Format;
 use crate::questions::imported::Imported;
 use crate::questions::moodle::Importer;
 
-/// Imports the questions from a GIFT file.
 pub(crate) fn read(bytes: &[u8]) -> Result<Imported, Problem> {
     let Decoded { text, warning } = decode(bytes);
     let (mut file, mut texts) = (Importer::default(), Vec::new());

@@ -5,7 +5,6 @@ use super::page::single_line;
 use super::scripts::{self, Script};
 use super::tree::{Element, Node};
 
-/// Converts a `<math>` element to text.
 pub(super) fn to_text(math: &Element) -> String {
     if let Some(tex) = tex(math) {
         return format!("${tex}$");

@@ -11,13 +11,11 @@ use super::names::{is_block, is_void};
 /// The maximum nesting depth. If an element is nested more deeply, its content is merged into its parent.
 const MAX_DEPTH: usize = 100;
 
-/// A node in the HTML tree.
 pub(super) enum Node {
     Text(String),
     Element(Element),
 }
 
-/// An HTML element and its children.
 #[derive(Default)]
 pub(super) struct Element {
     pub name: String,
@@ -47,7 +45,6 @@ impl Element {
     }
 }
 
-/// Parses an HTML fragment.
 pub(super) fn parse(html: &str) -> Vec<Node> {
     let tokenizer = Tokenizer::new(Builder::default(), TokenizerOpts::default());
     let input = BufferQueue::default();

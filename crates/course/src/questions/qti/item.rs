@@ -20,7 +20,6 @@ pub(super) struct Draft {
     pub missing: Vec<Missing>,
 }
 
-/// The type of a QTI question.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
     Choice,

@@ -29,7 +29,6 @@ use package::{Document, Package};
 /// topic.
 const UNFILED_BANK: &str = "unfiled questions";
 
-/// Imports the questions from a QTI zip archive.
 pub(crate) fn read_archive(source: impl Read + Seek) -> Result<Imported, Problem> {
     let mut package = Package::open(source).map_err(|message| Problem::new(1, message))?;
     let sources = package.sources().map_err(|message| Problem::new(1, message))?;
@@ -64,7 +63,6 @@ pub(crate) fn read_archive(source: impl Read + Seek) -> Result<Imported, Problem
     Ok(result)
 }
 
-/// Imports the questions from a single QTI XML file.
 pub(crate) fn read_file(bytes: &[u8]) -> Result<Imported, Problem> {
     let document = package::read("", bytes)?;
     let mut importer = Importer::new(std::slice::from_ref(&document), |_| None);
@@ -91,7 +89,6 @@ fn description_note(file: String, meta: &Element) -> Option<Note> {
 /// Maps a QTI item's (file, line, identifier) to the index and points of each question imported from it.
 type Placed = HashMap<(String, usize, String), Vec<(usize, i64)>>;
 
-/// The state of a QTI import in progress.
 struct Importer<F> {
     imported: Imported,
     /// Resolves a path used in a question to a file in the archive.
@@ -109,7 +106,6 @@ struct Importer<F> {
     passage: Option<Passage>,
 }
 
-/// A question that has already been imported.
 struct KnownQuestion {
     /// The question's index in `Imported::questions`.
     index: usize,

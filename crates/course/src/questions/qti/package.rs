@@ -23,7 +23,6 @@ const MANIFEST: &str = "imsmanifest.xml";
 /// listed in the manifest.
 const CANVAS_SUFFIX: &str = ".xml.qti";
 
-/// An open QTI archive.
 pub(super) struct Package<R> {
     zip: ZipArchive<R>,
     /// The names of the files in the archive, sorted.

@@ -25,7 +25,6 @@ use outputs::Outputs;
 
 /// The maximum size of a notebook's file. Most of a large notebook is pictures, which are skipped.
 pub const MAX_NOTEBOOK_BYTES: u64 = 32 << 20;
-/// The maximum number of cells.
 const MAX_CELLS: u32 = 20_000;
 /// The maximum number of lines, including outputs.
 const MAX_LINES: usize = 500_000;
@@ -204,7 +203,6 @@ impl Sink for Cells {
     }
 }
 
-/// One cell.
 #[derive(Default)]
 struct Cell {
     kind: String,

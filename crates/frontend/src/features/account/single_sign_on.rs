@@ -29,7 +29,6 @@ const MAX_REQUEST_BYTES: u64 = 64 << 10;
 /// The time limit for a browser to send its request. A limit is needed because browsers open some connections that they
 /// never use.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
-/// The maximum number of connections that are read concurrently.
 const MAX_CONNECTIONS: usize = 32;
 
 /// A sign-in that has started and is waiting for the user.

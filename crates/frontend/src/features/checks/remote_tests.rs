@@ -9,7 +9,6 @@ use crate::features::checks::check;
 use crate::session::args::AssignmentRef;
 use crate::session::{Error, Result, Session};
 
-/// How often to poll a run's status.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// How long to wait for the cluster to delete a cancelled test run. Giving up is safe, because runs also expire.
 const CANCEL_TIMEOUT: Duration = Duration::from_secs(2);

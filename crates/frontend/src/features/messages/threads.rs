@@ -174,7 +174,6 @@ async fn list(course: &CourseArg, open_only: bool, section: &SectionArg, session
     })
 }
 
-/// Fetches a thread with all its messages.
 pub(crate) async fn read(thread: &NumberedArg, session: &Session) -> Result<(v1::Thread, Vec<v1::ThreadMessage>)> {
     let found = ThreadMessages { course: thread.course.clone(), number: thread.number }.run(session).await?;
     Ok((found.thread, found.messages))

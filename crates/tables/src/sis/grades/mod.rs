@@ -153,7 +153,6 @@ fn open(file: &File, course: &Course, only: Option<&Assignment>) -> Result<Sheet
     })
 }
 
-/// The state for reading one grades file.
 struct Reader<'a> {
     course: &'a Course,
     assignments: Vec<&'a Assignment>,

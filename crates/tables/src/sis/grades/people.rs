@@ -93,7 +93,6 @@ impl<'a> StudentIndex<'a> {
         }
     }
 
-    /// Returns the student with this account id.
     pub(super) fn by_user_id(&self, user_id: &str) -> Option<&'a Student> {
         let mut students = self.ids.get(&user_id.to_lowercase())?.iter().map(|at| &self.course.students[*at]);
         students.find(|student| student.user_id == user_id)

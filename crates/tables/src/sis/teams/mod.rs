@@ -40,7 +40,6 @@ impl Teams {
 
 /// One member of one team.
 struct Membership {
-    /// The line number in the file.
     line: u64,
     team: String,
     user_id: String,

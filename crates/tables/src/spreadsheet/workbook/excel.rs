@@ -44,7 +44,6 @@ pub(super) fn read_xlsx(bytes: &[u8], sheets: &mut Sheets) -> Result<(), TableEr
     Ok(())
 }
 
-/// Reads an `.xls` file.
 pub(super) fn read_xls(bytes: &[u8], sheets: &mut Sheets) -> Result<(), TableError> {
     let mut options = XlsOptions::default();
     options.max_cells = MAX_CELLS;

@@ -28,7 +28,6 @@ pub(in crate::app) enum Choice {
     Command(ShellCommand),
 }
 
-/// A row of the menu.
 #[derive(Debug)]
 pub(in crate::app) struct Item {
     pub(in crate::app) choice: Choice,

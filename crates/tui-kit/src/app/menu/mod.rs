@@ -25,7 +25,6 @@ use crate::selection::Selection;
 use crate::text;
 use crate::widgets::cursor::Cursor;
 
-/// The menu's state.
 pub(super) struct Menu {
     mode: Mode,
     query: String,
@@ -57,7 +56,6 @@ pub(super) enum Mode {
 #[derive(Clone)]
 pub(super) struct Question {
     pub(super) intent: Intent,
-    /// The kind of place.
     pub(super) kind: &'static str,
 }
 

@@ -61,7 +61,6 @@ impl Fields {
         self.typing = true;
     }
 
-    /// Returns the label of the first empty field.
     pub(super) fn first_empty_label(&self) -> Option<&'static str> {
         self.lines.iter().find(|(_, line)| line.text().trim().is_empty()).map(|(label, _)| *label)
     }

@@ -39,7 +39,6 @@ pub(super) fn on_signed_in<P: SharedScreens>(signed_in: SignedIn, is_reauth: boo
     }
 }
 
-/// The URL scheme of a server address.
 const SCHEME: &str = "lectern://";
 
 /// The screen that asks for a server's address.

@@ -58,7 +58,6 @@ pub const DATES: Group =
 /// The scope of [`CalendarScreen`].
 pub const SCOPE: Scope = Scope { name: "calendar", title: "Calendar", groups: &[&DATES, &LIST] };
 
-/// The default name of the exported file.
 const DEFAULT_FILE_NAME: &str = "lectern.ics";
 /// Why a second export can't start yet.
 const STILL_WRITING: &str = "The file is being written.";

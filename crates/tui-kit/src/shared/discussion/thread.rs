@@ -72,9 +72,7 @@ pub const THREAD: Group = Group {
     ],
 };
 
-/// The maximum size of a message, in bytes.
 const MAX_MESSAGE_BYTES: usize = 64 * 1024;
-/// The maximum height of the reply editor, in rows.
 const MAX_REPLY_ROWS: u16 = 9;
 
 /// Shows one thread and lets the user reply to it.

@@ -58,7 +58,6 @@ pub const WRITE: Group = Group {
     actions: &[SEND, NEXT_FIELD, PREVIOUS_FIELD, TYPE, EDIT, AUDIENCE, ANONYMOUS, TUTOR],
 };
 
-/// The maximum size of the body, in bytes.
 const MAX_BODY_BYTES: usize = 64 * 1024;
 
 #[derive(Clone, Debug, PartialEq)]

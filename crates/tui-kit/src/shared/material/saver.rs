@@ -34,7 +34,6 @@ pub const VIEW: Action = Action::new(
 /// The actions for saving and opening files.
 pub const FILES: Group = Group { name: "files", title: "Files", actions: &[SAVE, VIEW] };
 
-/// A download in progress.
 #[derive(Debug)]
 struct Download {
     request: RequestId,

@@ -7,7 +7,6 @@ use percent_encoding::percent_decode_str;
 
 use crate::render_context::is_web_address;
 
-/// The destination of a link.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Target<'a> {
     /// A web page or a mail address.
@@ -20,7 +19,6 @@ pub(super) enum Target<'a> {
     Attachment(&'a v1::FileRef),
     /// The assignment with this slug.
     Assignment(String),
-    /// The course's syllabus.
     Syllabus,
     /// The target doesn't exist, or the user isn't allowed to see it.
     Missing,

@@ -29,7 +29,6 @@ type Validator = Box<dyn Fn(&str) -> Result<(), String>>;
 type Condition = Box<dyn Fn(&Form) -> bool>;
 type Explanation = Box<dyn Fn(&Form, &RenderContext) -> Option<String>>;
 
-/// The kind of value in a single-line field.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum LineKind {
     Text,
@@ -349,7 +348,6 @@ impl Field {
         }
     }
 
-    /// Marks the current value as saved.
     pub(super) fn mark_saved(&mut self) {
         self.initial = self.raw();
     }

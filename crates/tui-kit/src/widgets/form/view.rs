@@ -14,11 +14,9 @@ use crate::text;
 
 /// The minimum form width at which labels are drawn beside their fields.
 const MIN_SIDE_BY_SIDE_WIDTH: u16 = 64;
-/// The maximum width of the label column.
 const MAX_LABEL_WIDTH: usize = 24;
 /// The width of the pointer that marks the focused field. This space is reserved to the left of the labels.
 const POINTER_WIDTH: u16 = 2;
-/// The maximum width of a single-line input.
 const MAX_INPUT_WIDTH: u16 = 60;
 /// The maximum width of an input for a date or for points. The limit leaves space for a date preview beside the input.
 const SHORT_INPUT_WIDTH: u16 = 22;
@@ -28,7 +26,6 @@ const PREVIEW_GAP: u16 = 2;
 const BAR_WIDTH: u16 = 2;
 /// The width of the `( )` marker before each option of a choice, including one space.
 const OPTION_MARK_WIDTH: usize = 4;
-/// The gap between two options of a choice.
 const OPTION_GAP: usize = 2;
 
 /// The vertical spacing of the fields. The form uses the first variant that fits on the screen.

@@ -187,7 +187,6 @@ struct Builder {
     links: Vec<(String, usize)>,
     /// The open images, each with its URL and the offset where its alt text starts.
     images: Vec<(String, usize)>,
-    /// True while inside an HTML comment.
     in_comment: bool,
     cell_start: usize,
 }

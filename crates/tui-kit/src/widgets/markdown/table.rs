@@ -10,14 +10,12 @@ use crate::text;
 use crate::widgets::reading::ink::{Piece, Row, TextStyle, Tone};
 use crate::widgets::reading::wrap;
 
-/// The gap between two columns.
 const GAP: usize = 2;
 /// Columns never shrink below this width.
 const MIN_COLUMN_WIDTH: usize = 6;
 /// Limits the byte length of a table heading. At most this many bytes are kept for each terminal column that the
 /// heading may occupy.
 const MAX_BYTES_PER_COLUMN: usize = 16;
-/// The maximum number of columns.
 const MAX_COLUMNS: usize = 100;
 /// Every document may have at least this many table cells. A long document may have more: one cell for every two bytes.
 const MIN_CELL_BUDGET: usize = 4_096;

@@ -95,7 +95,6 @@ pub struct ReadingState {
     viewport: Cell<Viewport>,
     laid_out: RefCell<HashMap<usize, Rc<[Row]>>>,
     query: LineInput,
-    /// The previous search query.
     last_query: String,
     typing: bool,
     /// The scroll position when the search started. Restored if the search is cancelled.

@@ -26,7 +26,6 @@ const MAX_PADDED_WIDTH: u16 = 120;
 const MAX_FAVOURED_WIDTH: u16 = 48;
 /// The growth priority of a `Fill` column whose content already fits, so that extra width would only be padding.
 const PADDING_RANK: u8 = 4;
-/// The gap between two columns.
 pub(super) const GAP: u16 = 2;
 /// The width reserved at the left for the pointer that marks the selected row.
 pub(super) const POINTER_WIDTH: u16 = 2;

@@ -150,7 +150,6 @@ impl<R> Table<R> {
         self.refilter();
     }
 
-    /// Returns the text that the rows are filtered by.
     pub(super) fn typed_filter(&self) -> &str {
         self.filter.text()
     }

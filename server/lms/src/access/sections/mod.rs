@@ -157,7 +157,6 @@ pub(crate) fn limit_names(store: &dyn Store, enrollment: &EnrollmentRecord) -> S
     enrollment.only_section_ids.iter().map(|id| name(store, enrollment.course_id(), id)).collect()
 }
 
-/// Returns every section of a course.
 pub(crate) fn all(store: &dyn Store, course_id: &CourseId) -> StoreResult<Vec<SectionRecord>> {
     let max_sections = limits::SECTIONS_PER_COURSE;
     store.scan(tables::Sections, course_id, max_sections)

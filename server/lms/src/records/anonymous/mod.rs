@@ -86,7 +86,6 @@ pub(crate) fn resolve_username(
     lookup::anonymous_user(store, assignment.id(), name)
 }
 
-/// Returns true if `name` is an anonymous username.
 pub(crate) fn is_anonymous_username(name: &str) -> bool {
     name.starts_with(PREFIX)
 }

@@ -15,7 +15,6 @@ pub(crate) fn of(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResul
     store.get(tables::Checkers, assignment.id())
 }
 
-/// Returns a version of an assignment's checker.
 pub(crate) fn version(
     store: &dyn Store,
     assignment_id: &AssignmentId,
@@ -24,7 +23,6 @@ pub(crate) fn version(
     Ok(store.get(tables::CheckerVersions, (assignment_id, version))?.unwrap_or_default())
 }
 
-/// Returns the checker's newest version.
 pub(crate) fn newest(store: &dyn Store, checker: &CheckerRecord) -> StoreResult<CheckerVersionRecord> {
     version(store, checker.assignment_id(), checker.version)
 }

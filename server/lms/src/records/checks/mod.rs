@@ -17,7 +17,6 @@ use lectern_proto::v1::CheckState;
 
 use crate::store::prelude::*;
 
-/// Looks up a check by id.
 pub(crate) fn check(store: &dyn Store, check_id: &str) -> StoreResult<Option<CheckRecord>> {
     store.get(tables::Checks, check_id)
 }

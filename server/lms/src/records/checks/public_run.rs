@@ -16,7 +16,6 @@ pub(crate) const QUOTA_WINDOW_MS: i64 = 24 * 60 * 60 * 1000;
 /// The maximum number of rows to count in each queue when calculating a run's position.
 const MAX_COUNTED: usize = 1_000;
 
-/// Looks up a run by id.
 pub(crate) fn find(store: &dyn Store, run_id: &str) -> StoreResult<Option<PublicRunRecord>> {
     store.get(tables::PublicRuns, run_id)
 }

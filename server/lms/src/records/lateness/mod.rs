@@ -43,7 +43,6 @@ pub(crate) fn status(submission: &SubmissionRecord) -> JudgementRecord {
     submission.eased.unwrap_or(JudgementRecord { due_at_ms: submission.due_at_ms, late: submission.late })
 }
 
-/// Returns whether an attempt counts as late.
 pub(crate) fn is_late(submission: &SubmissionRecord) -> bool {
     status(submission).late
 }

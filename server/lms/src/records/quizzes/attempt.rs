@@ -11,11 +11,9 @@ use crate::store::prelude::*;
 use crate::store::tables::Key;
 use crate::store::validate;
 
-/// The maximum length of a typed answer, in bytes.
 const MAX_ANSWER_BYTES: usize = 2_000;
 /// The maximum length of an essay answer, in bytes. This is about 3,000 words.
 const MAX_ESSAY_BYTES: usize = 20_000;
-/// The maximum number of attempts listed with a quiz.
 const MAX_LISTED_ATTEMPTS: usize = 100;
 
 /// Returns the caller's own attempts, oldest first. Only the latest `MAX_LISTED_ATTEMPTS` are included.
@@ -30,7 +28,6 @@ pub(crate) fn own(
     shown.collect()
 }
 
-/// Returns a student's first attempt.
 pub(crate) fn first(
     store: &dyn Store,
     assignment_id: &AssignmentId,
@@ -39,7 +36,6 @@ pub(crate) fn first(
     Ok(store.scan(tables::QuizAttempts, (assignment_id, user_id), 1)?.pop())
 }
 
-/// Returns a student's latest attempt.
 pub(crate) fn latest(
     store: &dyn Store,
     assignment_id: &AssignmentId,
@@ -68,7 +64,6 @@ pub(crate) fn barred_after(
     Ok(latest(store, assignment_id, user_id)?.filter(|it| it.bars_attempts).map(|it| it.attempt))
 }
 
-/// Returns whether a student has an attempt in progress for the quiz.
 pub(crate) fn has_open_attempt(store: &dyn Store, assignment_id: &AssignmentId, user_id: &UserId) -> StoreResult<bool> {
     store.contains(tables::OpenQuizAttempts, (assignment_id, user_id))
 }
@@ -91,7 +86,6 @@ pub(crate) fn users_with_open_attempt(
     Ok(rows.into_iter().map(|(key, _)| tables::OpenQuizAttempts.parts(&key).1.to_owned()).collect())
 }
 
-/// Returns true if no student has an attempt in progress for the quiz.
 pub(crate) fn has_no_open_attempts(store: &dyn Store, assignment_id: &AssignmentId) -> Result<bool> {
     Ok(!store.contains_prefix(tables::OpenQuizAttempts, assignment_id)?)
 }
@@ -101,7 +95,6 @@ pub(crate) fn is_in_progress(attempt: &QuizAttemptRecord) -> bool {
     attempt.state() == QuizAttemptState::InProgress
 }
 
-/// Returns the attempt's key in the `OpenQuizAttempts` table.
 pub(crate) fn open_attempt_key(attempt: &QuizAttemptRecord) -> Key<'_, tables::OpenQuizAttempts> {
     (attempt.assignment_id(), attempt.user_id())
 }

@@ -70,7 +70,6 @@ pub(crate) fn last_seen_ms(store: &dyn Store, user_id: &UserId, item_id: &str) -
     Ok(at.and_then(|bytes| bytes.try_into().ok()).map(i64::from_be_bytes))
 }
 
-/// Returns the content of the given version of a question.
 pub(crate) fn version(store: &dyn Store, item_id: &str, version: u32) -> StoreResult<ItemContent> {
     let record = store.get(tables::ItemVersions, (item_id, version))?;
     Ok(record.and_then(|record| record.content).unwrap_or_default())

@@ -49,7 +49,6 @@ pub(crate) fn time_limit_seconds(store: &dyn Store, assignment: &AssignmentRecor
     Ok(read_shared(store, assignment)?.and_then(|quiz| Some(quiz.settings.as_ref()?.time_limit_seconds)))
 }
 
-/// Returns whether an assignment is a quiz.
 pub(crate) fn is_quiz(assignment: &AssignmentRecord) -> bool {
     let settings = assignment.settings.as_ref();
     settings.is_some_and(|settings| settings.submission_types().any(|kind| kind == SubmissionType::Quiz))

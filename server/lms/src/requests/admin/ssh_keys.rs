@@ -69,7 +69,6 @@ pub(crate) fn remove_ssh_key(
     Ok(v1::RemoveSshKeyResponse {})
 }
 
-/// Removes all keys of an account.
 pub(crate) fn remove_all(tx: &mut Tx<'_, '_>, user_id: &UserId) -> StoreResult<()> {
     for key in keys_of(tx.store, user_id)? {
         remove(tx, user_id, &key.fingerprint);

@@ -26,7 +26,6 @@ use crate::rules::quizzes::exams;
 use crate::store::prelude::*;
 use crate::store::{lookup, validate};
 
-/// The maximum number of tutors that `list_tutors` returns.
 const MAX_TUTORS: usize = 64;
 /// A page size that requests as many rows as the server allows.
 const MAX_PAGE_SIZE: u32 = u32::MAX;

@@ -17,7 +17,6 @@ use crate::rules::audit::{self, Entry};
 use crate::rules::checks::leases;
 use crate::store::prelude::*;
 
-/// The number of accounts to read at a time.
 const BATCH: usize = 1_000;
 
 /// Returns the username of a worker's account, such as `runner-r1.example.org`. Refuses a host that is too long.

@@ -14,7 +14,6 @@ use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
 use crate::store::validate;
 
-/// The maximum number of checkers that `list_approvals` returns.
 const MAX_LISTED: usize = 200;
 
 /// Returns a course's checkers that wait for approval.

@@ -18,11 +18,9 @@ const MAX_TEXT_BYTES: usize = 64 * 1024;
 const MAX_REPORT_BYTES: usize = 1024 * 1024;
 /// The number of values of `TestVisibility`.
 const VISIBILITIES: usize = 5;
-/// The maximum size of a test's name.
 const MAX_NAME_BYTES: usize = 200;
 /// The maximum size of a test's number or of one tag.
 const MAX_LABEL_BYTES: usize = 40;
-/// The maximum number of tags per test.
 const MAX_TAGS: usize = 10;
 /// The maximum size of a runner's failure message.
 const MAX_REASON_BYTES: usize = 500;

@@ -18,7 +18,6 @@ use crate::store::paging::PAGE_BYTES;
 use crate::store::prelude::*;
 use crate::store::{lookup, validate};
 
-/// The maximum number of checks leased in one request.
 const MAX_LEASES_PER_REQUEST: usize = 16;
 /// The maximum number of leases that one runner account can hold at a time.
 const MAX_LEASES_PER_ACCOUNT: usize = 256;

@@ -17,7 +17,6 @@ use crate::rules::{deadline_sweep, missing, schedule};
 use crate::store::limits;
 use crate::store::prelude::*;
 
-/// The number of records that are read at once.
 const BATCH: usize = 100;
 /// The start of the year 9999. A course folder uses this date for "never", so it must not move.
 const NEVER_MS: i64 = 253_370_764_800_000;

@@ -13,7 +13,6 @@ use crate::records::{anonymous, assignment, checks, earn_back, effective_attempt
 use crate::store::prelude::*;
 use crate::store::{limits, paging};
 
-/// The maximum number of tests to return.
 const MAX_TESTS: usize = 20;
 /// The maximum total size of the test reports that one query reads. Reports can be large, since they include test
 /// output.

@@ -16,7 +16,6 @@ use crate::store::{decode, ids, lookup};
 /// when a change is requested, but the timestamp is set when the change is applied.
 const SLACK_MS: i64 = 60 * 60 * 1000;
 
-/// The search criteria for the audit trail.
 struct AuditFilter {
     actor_user_id: Option<String>,
     action: String,

@@ -237,7 +237,6 @@ pub(crate) fn latest(view: &View<'_>, access: &CourseAccess, unread_only: bool) 
     Ok(latest)
 }
 
-/// Returns the text of an announcement.
 pub(crate) fn body(store: &dyn Store, course_id: &CourseId, announcement_id: &str) -> StoreResult<Option<String>> {
     let record = store.get(tables::Announcements, (course_id, announcement_id))?;
     Ok(record.map(|record| record.body))

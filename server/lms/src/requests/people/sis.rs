@@ -16,7 +16,6 @@ use crate::store::{limits, phrases};
 /// The accepted names of a column: the canonical name, followed by any aliases.
 pub(crate) type Column = &'static [&'static str];
 
-/// One row of a file.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Row {
     /// The line on which the row starts. The header is line 1.

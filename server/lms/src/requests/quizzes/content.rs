@@ -10,15 +10,12 @@ use crate::store::phrases::{because, names};
 use crate::store::refusal::{Result, refuse};
 use crate::store::validate;
 
-/// The maximum size of a question's prompt.
 const MAX_PROMPT_BYTES: usize = 16 * 1024;
 /// The maximum size of an option or a feedback text.
 const MAX_TEXT_BYTES: usize = 4 * 1024;
-/// The maximum number of options per question.
 const MAX_OPTIONS: usize = 50;
 /// The maximum number of accepted answers for a numeric or short-text question.
 const MAX_ACCEPTED_ANSWERS: usize = 100;
-/// The maximum number of topics per question.
 const MAX_TOPICS: usize = 20;
 pub(crate) const MAX_DIFFICULTY: u32 = 5;
 

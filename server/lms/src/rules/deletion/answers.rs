@@ -70,7 +70,6 @@ fn add_ids(sorted: &mut Vec<String>, ids: Vec<String>) {
     }
 }
 
-/// Returns true if a sorted list contains the id.
 fn has_id(sorted: &[String], id: &[u8]) -> bool {
     sorted.binary_search_by(|other| other.as_bytes().cmp(id)).is_ok()
 }

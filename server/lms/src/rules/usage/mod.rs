@@ -181,12 +181,10 @@ pub(crate) fn delete_file(tx: &mut Tx<'_, '_>, file: &FileRecord) -> StoreResult
     change(tx, file.course_id(), UserId::NONE, free)
 }
 
-/// Returns the number of bytes that a course uses.
 pub(crate) fn course_bytes(store: &dyn Store, course_id: &CourseId) -> StoreResult<u64> {
     Ok(read(store, course_id, UserId::NONE)?.bytes)
 }
 
-/// Returns the number of bytes that a student uses in a course.
 pub(crate) fn student_bytes(store: &dyn Store, course_id: &CourseId, user_id: &UserId) -> StoreResult<u64> {
     Ok(read(store, course_id, user_id)?.bytes)
 }

@@ -162,7 +162,6 @@ fn append_length_prefixed(buffer: &mut Vec<u8>, bytes: &[u8]) {
 /// A changed key and its new value, which is `None` for a deletion.
 type Changed<'a> = (&'a [u8], Option<&'a [u8]>);
 
-/// Compares two keys according to `order`.
 fn compare(one: &[u8], other: &[u8], order: Order) -> Ordering {
     match order {
         Order::Ascending => one.cmp(other),

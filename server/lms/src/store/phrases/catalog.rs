@@ -109,7 +109,6 @@ pub(super) fn all() -> impl Iterator<Item = &'static Phrase> {
     because::all().chain(names::PHRASES).chain(rows::PHRASES).chain(audit_messages::PHRASES)
 }
 
-/// Looks up a message template by name.
 pub(super) fn find(name: &str) -> Option<&'static Phrase> {
     static BY_NAME: LazyLock<BTreeMap<&str, &Phrase>> =
         LazyLock::new(|| all().map(|phrase| (phrase.name, phrase)).collect());

@@ -59,7 +59,6 @@ pub fn append_import_rows(mut response: Vec<u8>, rows: &[ImportedRow]) -> Vec<u8
     response
 }
 
-/// Converts an imported row to its API form.
 pub(crate) fn import_row(row: &ImportedRow) -> ImportRow {
     let message = row.words.as_ref().map_or_default(render);
     ImportRow { line: row.line, action: row.action, subject: row.subject.clone(), message }
@@ -82,7 +81,6 @@ pub(crate) fn contains(words: &Words, part: &Words) -> bool {
     words == part || words.values.iter().any(|value| contains(value, part))
 }
 
-/// Joins several values into one, with `separator` between them.
 pub(crate) fn joined(separator: &str, mut values: Vec<Words>) -> Words {
     match values.len() {
         0 | 1 => values.pop().unwrap_or_default(),

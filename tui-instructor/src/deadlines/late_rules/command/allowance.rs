@@ -17,7 +17,6 @@ use crate::deadlines::late_rules::args::AllowanceCommand;
 use crate::deadlines::late_rules::{LateRules, fetch_balances, given_message, not_found};
 use crate::rule_change::{self, ConsentArgs};
 
-/// Runs an `allowance` subcommand.
 pub async fn run(command: AllowanceCommand, session: &Session) -> Result<()> {
     match command {
         AllowanceCommand::List { course, student, section } => {

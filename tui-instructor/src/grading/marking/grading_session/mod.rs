@@ -62,7 +62,6 @@ pub struct GradingSession {
     saves: BTreeMap<WorkRef, Save>,
     /// Loaded submissions that may have changed on the server.
     expired: BTreeSet<WorkRef>,
-    /// The rubrics loaded so far.
     rubrics: BTreeMap<AssignmentRef, v1::Rubric>,
     /// The rubric scores of submissions that have been loaded.
     sheets: BTreeMap<WorkRef, Sheet>,
@@ -80,7 +79,6 @@ pub struct GradingSession {
 /// The state of an assignment's draft file on the local disk.
 struct DraftFile {
     drafts: Drafts,
-    /// Whether a write is in progress.
     writing: bool,
     /// Whether the last write failed.
     failed: bool,

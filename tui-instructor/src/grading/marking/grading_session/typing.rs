@@ -34,7 +34,6 @@ impl GradingSession {
         self.inputs.entry(work_ref.clone()).or_insert(empty)
     }
 
-    /// Sets the typed score.
     pub fn type_score(&mut self, work_ref: &WorkRef, score: String) {
         self.input_mut(work_ref).score = Some(score);
     }

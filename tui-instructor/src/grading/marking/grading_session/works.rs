@@ -30,7 +30,6 @@ impl GradingSession {
         }
     }
 
-    /// Returns the content of a submitted file, if loaded.
     pub fn file_text(&self, file_id: &str) -> Option<&FileText> {
         self.file_texts.get(file_id)
     }

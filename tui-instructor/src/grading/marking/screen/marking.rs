@@ -175,7 +175,6 @@ impl GradingScreen {
         }
     }
 
-    /// Handles a key press when grading with a rubric.
     pub(super) fn handle_rubric_key(&mut self, key: KeyEvent, cx: &mut Cx<'_>) {
         self.reads_work = false;
         if let Some(scored) = self.marking.advanced_from.take()
@@ -288,7 +287,6 @@ impl GradingScreen {
         }
     }
 
-    /// Gives full points for the selected criterion.
     pub(super) fn award_full_to_selected(&mut self, cx: &mut Cx<'_>) {
         if let Some(criterion) = self.criterion(cx.model).cloned() {
             let (sheet, attempt) = cx.model.grading.edit_sheet(&self.work_ref());

@@ -71,7 +71,6 @@ use crate::ui::labels;
 
 /// The number of upcoming submissions to prefetch. The previous submission is also prefetched.
 const PREFETCH_COUNT: usize = 3;
-/// The maximum size of the feedback text.
 const MAX_FEEDBACK_BYTES: usize = 64 * 1024;
 
 /// Grades the submissions for an assignment, one student at a time.
@@ -122,7 +121,6 @@ pub struct GradingScreen {
 }
 
 impl GradingScreen {
-    /// Creates the screen for `students`, starting with the student at `index`.
     pub fn new(hw: AssignmentRef, points_possible: i64, students: Vec<v1::PersonRef>, index: usize) -> Self {
         Self {
             hw,

@@ -10,12 +10,9 @@ use lectern_tui_kit::text;
 
 use crate::grading::marking::work::Work;
 
-/// A part of a submission.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
-    /// The submission's text.
     Text,
-    /// The submitted file with this index.
     File(usize),
     /// The results of automatic tests.
     Tests,

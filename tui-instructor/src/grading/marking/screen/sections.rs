@@ -20,7 +20,6 @@ use crate::grading::marking::work::{FileText, MAX_SHOWN_FILES, Work};
 /// The minimum width for showing line numbers.
 const MIN_NUMBERED_WIDTH: u16 = 44;
 
-/// What the sections of a submission are built from.
 pub struct Source<'a> {
     /// The student's username.
     pub user: &'a str,
@@ -32,7 +31,6 @@ pub struct Source<'a> {
     pub cache: &'a RowCache,
 }
 
-/// The content of a part.
 enum Body {
     /// A text, and the number of digits in its line numbers. Without digits, there are no numbers.
     Text(Rc<Vec<Row>>, usize),

@@ -158,7 +158,6 @@ pub fn status_symbol(status: GradeState, ctx: &RenderContext) -> Line<'static> {
     Line::styled(symbol, status_style(status, ctx))
 }
 
-/// Returns the label for a grade status.
 pub fn grade_status(grade_status: GradeState) -> &'static str {
     match grade_status {
         GradeState::Blank => "not graded",

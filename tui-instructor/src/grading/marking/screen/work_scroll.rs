@@ -8,7 +8,6 @@ use std::cell::Cell;
 use crossterm::event::{MouseEvent, MouseEventKind};
 use lectern_tui_kit::action::{Action, BOTTOM, DOWN, PAGE_DOWN, PAGE_UP, READER_PAGE_DOWN, READER_PAGE_UP, TOP, UP};
 
-/// The number of rows scrolled per step of the mouse wheel.
 const WHEEL_ROWS: isize = 3;
 
 /// A row of a part.
@@ -95,7 +94,6 @@ impl WorkScroll {
         true
     }
 
-    /// Scrolls with the mouse wheel.
     pub fn mouse(&self, event: MouseEvent) {
         match event.kind {
             MouseEventKind::ScrollDown => self.scroll_by(WHEEL_ROWS),

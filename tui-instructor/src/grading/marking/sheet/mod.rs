@@ -297,7 +297,6 @@ impl Sheet {
         });
     }
 
-    /// Awards full points for a criterion.
     pub fn give_full_points(&mut self, criterion: &Criterion, attempt: Option<u32>) {
         let level = criterion.levels.iter().find(|level| level.points == criterion.points);
         match (criterion.scoring(), level) {
@@ -317,7 +316,6 @@ impl Sheet {
         });
     }
 
-    /// Sets the typed point adjustment.
     pub fn type_adjustment(&mut self, typed: String, attempt: Option<u32>) {
         self.begin_overall_edit(Some(self.revision(None)), attempt);
         self.typed.adjustment = Some(typed);
@@ -331,7 +329,6 @@ impl Sheet {
         }
     }
 
-    /// Sets whether the late deduction is waived.
     pub fn waive(&mut self, waived: bool, attempt: Option<u32>) {
         self.begin_overall_edit(Some(self.revision(None)), attempt);
         self.typed.waived = Some(waived);

@@ -13,7 +13,6 @@ use crate::app::{Cx, Instructor, Job, Rows};
 use crate::messages::help_queue::keys::{ANSWERS_SCOPE, DELETE_ANSWER, EDIT_ANSWER};
 use crate::messages::help_queue::{AnswerableTest, AnswerableTests, form, set_answer};
 
-/// Returns the screen that lists the answers to an assignment's tests.
 pub fn list(hw: AssignmentRef) -> impl Screen<Instructor> + use<> {
     ListScreen::new(List(hw))
 }

@@ -97,7 +97,6 @@ struct Step {
     known: BTreeSet<String>,
 }
 
-/// The result of a [`Step`].
 #[derive(Debug, Default)]
 struct Outcome {
     /// The numbers of the saved drafts, without variants.

@@ -168,7 +168,6 @@ pub(super) fn approve(course: &str, drafts: &[&v1::Item]) -> v1::ReleaseItemsReq
     v1::ReleaseItemsRequest { course: course.into(), items: numbers(drafts), withdraw: false, approve: true }
 }
 
-/// Declines drafts.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Decline {
     pub course: String,

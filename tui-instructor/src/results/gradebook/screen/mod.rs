@@ -47,7 +47,6 @@ use crate::ui::{labels, names};
 /// The rows that the gradebook needs beyond those of a plain list, for its means and its legend.
 const EXTRA_ROWS: usize = 2;
 
-/// The course tab that shows the gradebook.
 #[derive(Default)]
 pub struct GradebookSection {
     course: String,
@@ -106,7 +105,6 @@ impl GradebookSection {
         self.load_next_page(cx);
     }
 
-    /// Inserts a loaded page into the grid.
     fn insert_page(&mut self, mut page: v1::GetGradebookResponse, cx: &Cx<'_>) {
         let is_opening = self.grid.columns().is_empty();
         let rows = self.grid.rows_mut().iter_mut().chain(&mut page.rows);

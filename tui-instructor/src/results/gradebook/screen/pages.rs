@@ -8,7 +8,6 @@ use std::ops::Range;
 /// When a page should be loaded, from least to most urgent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Reload {
-    /// The page is up to date and needs no reload.
     NotNeeded,
     /// Reload the page once it is visible, because its grades may have changed.
     WhenVisible,

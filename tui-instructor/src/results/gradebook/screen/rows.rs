@@ -149,7 +149,6 @@ fn current_value(percent: Option<i64>, points: Option<v1::PointTotals>) -> Optio
     percent.map(|percent| points.map_or(percent, |points| points.current))
 }
 
-/// The value that a gradebook column shows.
 enum ColumnKind {
     Current,
     WithUnposted,

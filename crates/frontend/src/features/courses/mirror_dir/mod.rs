@@ -29,7 +29,6 @@ pub const JOURNAL: &str = ".lectern-folder";
 /// The number of concurrent downloads. This is enough to make good use of the connection, and is well below the
 /// server's limit per account.
 const MAX_CONCURRENT_DOWNLOADS: usize = 4;
-/// The interval between progress bar updates.
 const REDRAW_INTERVAL: Duration = Duration::from_millis(100);
 
 /// A file that the folder should contain.
@@ -354,7 +353,6 @@ impl Content {
         }
     }
 
-    /// Returns a `FileRef` with the content's size and digest.
     fn to_file_ref(&self) -> v1::FileRef {
         match self {
             Self::Stored(file) => file.clone(),

@@ -28,7 +28,6 @@ use crate::store::{limits, phrases, validate};
 
 /// The number of audit entries processed in one batch.
 const BATCH_SIZE: usize = 200;
-/// The display name given to an erased user.
 const ERASED_NAME: &str = "Deleted person";
 /// The pseudonym includes this many characters from the end of the account id.
 const ID_CHARS: usize = 10;

@@ -17,9 +17,7 @@ use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
 use crate::store::{limits, lookup};
 
-/// The number of submissions that one scheduled job processes.
 const SUBMISSIONS_PER_BATCH: usize = 500;
-/// The number of courses that one scheduled job processes.
 const COURSES_PER_BATCH: usize = 10;
 
 /// Sets the cluster time to this command's timestamp, even if that moves the time backwards. If submissions may have

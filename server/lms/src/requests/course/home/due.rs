@@ -16,7 +16,6 @@ use crate::requests::checks::summary;
 use crate::requests::coursework::drafts;
 use crate::store::prelude::*;
 
-/// The maximum number of due items to show.
 const MAX_DUE: usize = 20;
 
 /// An assignment that may be due, with the facts that decide it.

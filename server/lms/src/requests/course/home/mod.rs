@@ -25,7 +25,6 @@ use crate::store::refusal::Failure;
 
 /// The maximum number of courses to show. The most recent ones are kept.
 const MAX_COURSES: usize = 100;
-/// The maximum number of grades to show.
 const MAX_GRADES: usize = 10;
 /// The counts of ungraded attempts and pending late-work requests are capped at this number.
 const MAX_COUNTED: usize = 1_000;

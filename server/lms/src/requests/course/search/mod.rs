@@ -34,7 +34,6 @@ const MAX_COURSES: usize = 200;
 const MAX_THREADS: usize = 50_000;
 /// Roughly how many bytes of a thread's text to index. In a longer thread, only the latest messages are indexed.
 const MAX_THREAD_BYTES: usize = 1 << 20;
-/// The number of rows to read at a time.
 const BATCH_SIZE: usize = 50;
 /// The maximum number of matching pages to return for one document, such as a book.
 const MAX_PAGES_PER_DOCUMENT: usize = 3;

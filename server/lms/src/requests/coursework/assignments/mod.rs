@@ -447,7 +447,6 @@ fn due_of(assignment: &AssignmentRecord) -> Option<i64> {
     assignment.settings.as_ref().and_then(|settings| settings.due_at_ms)
 }
 
-/// Returns true if the assignment accepts submissions.
 fn accepts_submissions(assignment: &AssignmentRecord) -> bool {
     assignment.settings.as_ref().is_some_and(dates::takes_submissions)
 }

@@ -27,7 +27,6 @@ use crate::store::limits;
 use crate::store::prelude::*;
 use crate::store::refusal::Failure;
 
-/// The parameters of a new session.
 pub(crate) struct NewSession<'a> {
     /// The course whose quota is charged.
     pub course: &'a CourseRecord,

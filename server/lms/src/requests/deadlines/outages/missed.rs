@@ -11,7 +11,6 @@ use crate::records::{anonymous, assignment, dates, effective_attempt, extension,
 use crate::store::lookup;
 use crate::store::prelude::*;
 
-/// The maximum number of students to list.
 const MAX_MISSED: usize = 10_000;
 
 /// Lists late work first within each assignment. `moves` must hold the changes of one assignment next to each other.

@@ -36,7 +36,6 @@ pub(crate) enum NewGrade {
     Grade(Box<GradeRecord>),
     /// Undoes a change by restoring the earlier grade, including its original grader and time.
     Restored(Box<GradeRecord>),
-    /// Removes the grade.
     Removed,
     /// Sets the grade to this record, which differs only in its curves.
     Curved(Box<GradeRecord>),
@@ -75,7 +74,6 @@ pub(crate) struct Plan {
 }
 
 impl Plan {
-    /// Creates an empty plan.
     pub(crate) fn new(
         access: CourseAccess,
         assignments: Vec<AssignmentRecord>,

@@ -18,7 +18,6 @@ use crate::store::prelude::*;
 
 /// The maximum number of grades that one request posts or hides. In a larger course, repeat the request for the rest.
 const MAX_POSTED: usize = 20_000;
-/// The number of grades to read at a time.
 const BATCH: usize = 500;
 
 /// What a request does to grades.

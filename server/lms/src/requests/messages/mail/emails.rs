@@ -18,7 +18,6 @@ use crate::store::{limits, lookup};
 const REMINDER_MS: i64 = 24 * 60 * 60 * 1000;
 /// No email is sent for events older than this. The limit matters if the cluster hasn't sent mail for months.
 const MAX_EVENT_AGE_MS: i64 = 14 * 24 * 60 * 60 * 1000;
-/// The number of mail tasks to read per query.
 const TASK_BATCH_SIZE: usize = 100;
 const MEMBER_BATCH_SIZE: usize = 200;
 const COURSE_BATCH_SIZE: usize = 50;

@@ -34,7 +34,6 @@ pub const MAX_AGE_MS: i64 = 28 * 24 * 60 * 60 * 1000;
 const MAX_COURSES: usize = 100;
 /// The maximum number of late-work requests to scan per student and course, newest first.
 const MAX_REQUESTS: usize = 50;
-/// The maximum number of notification ids in one request.
 const MAX_IDS_PER_REQUEST: usize = 100;
 /// The maximum number of notifications that one "mark all as read" request marks.
 const MAX_MARKED: usize = 500;
@@ -312,7 +311,6 @@ fn read_at_ms(view: &View<'_>, id: &str) -> StoreResult<Option<i64>> {
     Ok(bytes.map(|bytes| i64::try_from(u64::from_be_bytes(bytes)).unwrap_or(i64::MAX)))
 }
 
-/// Returns the prefix of notification ids of this kind.
 fn id_prefix(kind: NotificationKind) -> &'static str {
     match kind {
         NotificationKind::Grade => "grade",

@@ -52,7 +52,6 @@ pub use guarded::guard_answer;
 pub(crate) use moderation::{hide_message, make_thread_private};
 pub(crate) use tutor::{answer_as_tutor, ask_instructor, endorse_answer};
 
-/// The maximum number of messages in a thread.
 const MAX_MESSAGES: u32 = 5_000;
 /// How many tickets of the help queue are passed over in search of a course's newest threads.
 const MAX_SKIPPED_TICKETS: usize = 20_000;

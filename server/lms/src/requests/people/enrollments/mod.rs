@@ -153,7 +153,6 @@ pub(crate) fn write(
     Ok(())
 }
 
-/// Returns true if the user's sections differ between the two records.
 pub(crate) fn sections_differ(before: &EnrollmentRecord, after: &EnrollmentRecord) -> bool {
     before.section_id != after.section_id || before.more_section_ids != after.more_section_ids
 }

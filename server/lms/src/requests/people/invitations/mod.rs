@@ -10,7 +10,6 @@ use crate::requests::people::enrollments;
 use crate::store::phrases::names;
 use crate::store::prelude::*;
 
-/// Accepts or declines an invitation.
 pub(crate) fn answer_invitation(
     tx: &mut Tx<'_, '_>,
     request: &v1::AnswerInvitationRequest,

@@ -447,7 +447,6 @@ pub(crate) fn text_cell(text: &str) -> String {
     }
 }
 
-/// Encodes rows as comma-separated CSV.
 pub(crate) fn to_csv(rows: &[Vec<String>]) -> Vec<u8> {
     lectern_tables::spreadsheet::to_csv(b',', rows)
 }

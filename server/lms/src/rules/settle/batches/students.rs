@@ -21,7 +21,6 @@ use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 /// How far a batch got.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Progress {
-    /// The number of students visited.
     pub(crate) visited: usize,
     /// The number of gradebook cells and attempts read.
     pub(crate) work: usize,

@@ -33,7 +33,6 @@ const GO_WITHOUT_MODULE: &str = "GO111MODULE=off go test -v ./...";
 const INTERPRETERS: [(&str, &str); 6] =
     [("sh", "bash"), ("py", "python3"), ("rb", "ruby"), ("js", "node"), ("pl", "perl"), ("rkt", "raco test")];
 
-/// How a project's tests are run.
 #[derive(Debug, PartialEq)]
 pub enum Tests {
     /// Lectern knows that itself.
