@@ -108,11 +108,8 @@ pub(crate) fn choose(
     let key = (assignment.id(), user_id);
     let before = effective_attempt::of(&*tx.store, assignment.id(), user_id)?;
 
-    let record = match record {
-        Some(choice) if choice.chosen_at_ms.is_some() => choice,
-        // If the choice is being cleared, the current attempt keeps counting until `settle` selects another.
-        _ => CountedRecord { attempt: before.counted.attempt, ..CountedRecord::default() },
-    };
+    // If the choice is being cleared, the current attempt keeps counting until `settle` selects another.
+    let record = record.unwrap_or(CountedRecord { attempt: before.counted.attempt, ..CountedRecord::default() });
     tx.put(tables::Counted, key, &record);
 
     if record.attempt != before.counted.attempt {

@@ -1,6 +1,5 @@
 //! Read-only access to checkers (an assignment's automated tests) and checks (their runs on submissions).
 
-pub(crate) mod best;
 pub(crate) mod checker;
 pub(crate) mod metadata;
 pub(crate) mod pending;

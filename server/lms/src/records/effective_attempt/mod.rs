@@ -17,12 +17,10 @@ use lectern_proto::v1::{Counted, CountsBecause};
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
-use crate::records::checks::best;
 use crate::records::quizzes::{quiz, results};
 use crate::records::{grade, lateness, submission};
-use crate::store::phrases::audit_messages;
+use crate::store::phrases::{self, audit_messages};
 use crate::store::prelude::*;
-use crate::store::{limits, phrases};
 
 /// A summary of a student's attempts at an assignment.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -102,43 +100,6 @@ pub(crate) fn default_reason(submission: &SubmissionRecord) -> CountsBecause {
 /// a choice, or if the attempt that counts wasn't the last to arrive.
 pub(crate) fn is_stored(effective: &EffectiveAttempt) -> bool {
     effective.counted.attempt != effective.attempts || effective.counted.chosen_at_ms.is_some()
-}
-
-/// Selects the attempt that counts if the student hasn't chosen one, and returns the record to store. Returns `None` if
-/// the selected attempt was the last to arrive, since that case needs no record.
-///
-/// If the assignment counts the best checker result, the attempt with that result wins. Otherwise the attempt with the
-/// highest `rank` wins. The candidates are the attempt in `current` and a limited number of recent attempts. Attempts
-/// submitted before `since_ms` can't replace `current`.
-pub(crate) fn select_automatically(
-    store: &dyn Store,
-    assignment_id: &AssignmentId,
-    user_id: &UserId,
-    current: &EffectiveAttempt,
-    since_ms: i64,
-) -> StoreResult<Option<CountedRecord>> {
-    if let Some(attempt) = best::attempt(store, assignment_id, user_id)? {
-        let kept = CountedRecord { attempt, kept: true, ..CountedRecord::default() };
-        return Ok((attempt != current.attempts).then_some(kept));
-    }
-    let mut top_rank = current.submission.as_ref().map_or_default(rank);
-    let (prefix, mut after) = ((assignment_id, user_id), None::<Vec<u8>>);
-    for _ in 0..limits::ATTEMPTS_SCANNED {
-        // Read one attempt at a time: each may hold a long text, and the first one is usually enough.
-        let mut next = store.records(tables::Submissions, prefix, after.as_deref(), Order::Descending, 1)?;
-        let Some((key, submission)): Option<(_, SubmissionRecord)> = next.pop() else { break };
-        if submission.submitted_at_ms >= since_ms {
-            top_rank = top_rank.max(rank(&submission));
-        }
-        let (on_time, at_ms, _) = top_rank;
-        // The remaining attempts arrived before the top-ranked one was submitted, so none can outrank it.
-        if on_time && submission.stamped_at_ms <= at_ms {
-            break;
-        }
-        after = Some(key);
-    }
-    let (_, _, attempt) = top_rank;
-    Ok((attempt != current.attempts).then(|| CountedRecord { attempt, ..CountedRecord::default() }))
 }
 
 /// Describes for the audit trail which attempt counts and why.

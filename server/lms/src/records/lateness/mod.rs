@@ -1,15 +1,10 @@
-//! Applies a course's late policy: how many late days a submission spends, and how much is deducted from its grade.
-//!
-//! `rules/settle/` derives both for a grade. The functions here that spend days and calculate deductions serve the ranking
-//! of test results, and grades from before release 0.3.
+//! Checks a course's late policy, and says whether an attempt is late. `rules/settle/` derives what that costs.
 
-use lectern_grading::late::{self, HOUR_MS, LateRule};
-use lectern_proto::internal::v1::{AssignmentRecord, JudgementRecord, SubmissionRecord, Words};
+use lectern_grading::late::HOUR_MS;
+use lectern_proto::internal::v1::{JudgementRecord, SubmissionRecord, Words};
 use lectern_proto::v1::{GradingPolicy, LateInterval};
 
-use crate::records::assignment::points_possible;
 use crate::records::gradebook_rows::{Cell, Row};
-use crate::records::policy;
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
 
@@ -53,44 +48,14 @@ fn late_ms(submission: &SubmissionRecord) -> i64 {
     due_at_ms.filter(|_| late).map_or(0, |due| submission.submitted_at_ms - due)
 }
 
-/// Returns how many days late an attempt is, rounded up. After each full day, there is an hour of tolerance before the
-/// next day is counted.
-pub(crate) fn days_late(submission: &SubmissionRecord) -> u32 {
-    late::days_late(late_ms(submission))
-}
-
-/// Returns how many late days an attempt spends, limited to the days that the student has left.
-pub(crate) fn days_spent(
-    store: &dyn Store,
-    assignment: &AssignmentRecord,
-    user_id: &UserId,
-    submission: &SubmissionRecord,
-) -> StoreResult<u32> {
-    let needed = days_late(submission);
-    if needed == 0 {
-        return Ok(0);
-    }
-    let policy = policy::read(store, assignment.course_id())?.policy.unwrap_or_default();
-    if policy.late_days == 0 {
-        return Ok(0);
-    }
-    let spent = total_days_spent(store, assignment.course_id(), user_id, Some(assignment.number))?;
-    Ok(needed.min(policy.late_days.saturating_sub(spent)))
-}
-
-/// Returns how many late days a student has spent, ignoring the assignment whose number is `except`.
+/// Returns how many late days a student has spent.
 ///
 /// Excused work spends no late days. Work with a waived late deduction spends none either, unless a newer attempt is
 /// waiting for a grade.
-fn total_days_spent(
-    store: &dyn Store,
-    course_id: &CourseId,
-    user_id: &UserId,
-    except: Option<u32>,
-) -> StoreResult<u32> {
+fn total_days_spent(store: &dyn Store, course_id: &CourseId, user_id: &UserId) -> StoreResult<u32> {
     let is_free = |cell: &Cell| cell.excused || (cell.late_waived && !cell.needs_grading);
     let row = Row::read(store, course_id, user_id)?;
-    let spending = row.cells().filter(|(number, cell)| Some(*number) != except && !is_free(cell));
+    let spending = row.cells().filter(|(_, cell)| !is_free(cell));
     Ok(spending.map(|(_, cell)| cell.late_days).sum())
 }
 
@@ -104,23 +69,7 @@ pub(crate) fn late_days_left(
     if policy.late_days == 0 {
         return Ok(None);
     }
-    Ok(Some(policy.late_days.saturating_sub(total_days_spent(store, course_id, user_id, None)?)))
-}
-
-/// Returns the late deduction for an attempt with the given entered score.
-pub(crate) fn deduction(
-    store: &dyn Store,
-    assignment: &AssignmentRecord,
-    submission: &SubmissionRecord,
-    entered: i64,
-) -> StoreResult<i64> {
-    let late_ms = late_ms(submission);
-    if late_ms == 0 {
-        return Ok(0);
-    }
-    let policy = policy::read(store, assignment.course_id())?.policy.unwrap_or_default();
-    let rule = LateRule { policy: policy.late.unwrap_or_default() };
-    Ok(rule.deduction(entered, points_possible(assignment), late_ms, submission.late_days))
+    Ok(Some(policy.late_days.saturating_sub(total_days_spent(store, course_id, user_id)?)))
 }
 
 /// Describes an attempt's lateness for the audit trail, such as `on time` or `late by 30 hours, 2 late days`.

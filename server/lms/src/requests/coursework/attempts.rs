@@ -207,8 +207,7 @@ fn choose(
     Ok(after.counted)
 }
 
-/// Returns the record to store for a choice of attempt. Returns `None` if the latest attempt counts and no record is
-/// needed.
+/// Returns the record to store for a choice of attempt, or `None` if the choice is cleared.
 fn choice_record(
     tx: &Tx<'_, '_>,
     assignment: &AssignmentRecord,
@@ -223,14 +222,13 @@ fn choice_record(
     if attempt > attempts {
         return Err(because::no_such_attempt(&attempt, &slug, &attempts).with("attempts", attempts).into());
     }
-    if attempt > 0 {
-        // A student who joined a team later doesn't share the team's earlier submissions.
-        if !tx.store.contains(tables::Submissions, (assignment.id(), user_id, attempt))? {
-            return Err(because::no_attempt_of_yours(&attempt, &slug).into());
-        }
-        let (chosen_at_ms, chosen_by) = (Some(tx.now_ms()), choice.by.into());
-        return Ok(Some(CountedRecord { attempt, chosen_at_ms, chosen_by, kept: false }));
+    if attempt == 0 {
+        return Ok(None);
     }
-    let current = effective_attempt::of(&*tx.store, assignment.id(), user_id)?;
-    Ok(effective_attempt::select_automatically(&*tx.store, assignment.id(), user_id, &current, 0)?)
+    // A student who joined a team later doesn't share the team's earlier submissions.
+    if !tx.store.contains(tables::Submissions, (assignment.id(), user_id, attempt))? {
+        return Err(because::no_attempt_of_yours(&attempt, &slug).into());
+    }
+    let (chosen_at_ms, chosen_by) = (Some(tx.now_ms()), choice.by.into());
+    Ok(Some(CountedRecord { attempt, chosen_at_ms, chosen_by, kept: false }))
 }
