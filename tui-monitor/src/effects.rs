@@ -42,7 +42,9 @@ pub struct Env {
 pub enum Effect {
     /// Polls one node's status twice a second until the program exits. Each node has its own task, so a dead node never
     /// delays the others.
-    Poll { address: String },
+    Poll {
+        address: String,
+    },
     /// Asks the leader what a command would do, without running it.
     Preview {
         command: NodeCommand,

@@ -78,7 +78,10 @@ enum DialError {
     /// One side rejected the handshake.
     Rejected(String),
     /// The peer runs a release with another data format.
-    OtherFormat { version: String, problem: String },
+    OtherFormat {
+        version: String,
+        problem: String,
+    },
     /// The peer is already connected to another process with this node's ID.
     Duplicate(String),
     /// The stream failed after it was established.

@@ -39,7 +39,9 @@ pub(crate) enum ProposalKind {
     /// A client's request, identified by its number.
     Request(u64),
     /// Advances cluster time. At the start of a term, `since_ms` is the time of the last applied command.
-    Time { since_ms: Option<i64> },
+    Time {
+        since_ms: Option<i64>,
+    },
     Roster(RosterOp),
 }
 
