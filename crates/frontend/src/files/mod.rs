@@ -3,6 +3,7 @@
 pub mod archive;
 pub mod git;
 pub mod line_ends;
+pub mod path_lock;
 pub mod safe_filename;
 pub mod scratch;
 pub mod tar;

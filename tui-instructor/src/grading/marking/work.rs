@@ -6,7 +6,7 @@ use lectern_base::platform::fs::create_private_dir;
 use lectern_client::Reason;
 use lectern_documents::extract::{MAX_NOTEBOOK_BYTES, Notebook, NotebookError, is_docx, is_notebook};
 use lectern_frontend::features::coursework::transfer;
-use lectern_frontend::files::archive;
+use lectern_frontend::files::{archive, path_lock};
 use lectern_frontend::session::{Error, OptionalRead as _, Query, Result, Session};
 use lectern_frontend::text;
 use lectern_proto::v1::{self, EventKind};
@@ -162,11 +162,12 @@ impl Query for FileContent {
 /// Downloads a file into the program's state directory, and returns its bytes.
 async fn download(file: &v1::FileRef, session: &Session) -> Result<Vec<u8>> {
     // One download at a time, in request order: the shown work comes first, and teammates' files share a path.
-    static DOWNLOADS: tokio::sync::Mutex<()> = tokio::sync::Mutex::const_new(());
-    let _guard = DOWNLOADS.lock().await;
+    let downloads = session.profiles().dirs().state.join("submissions");
+    let _guard = path_lock::lock(&downloads).await;
+
     let name = transfer::local_name(&file.name);
     let name = name.file_name().map_or_else(|| "file".into(), PathBuf::from);
-    let dir = session.profiles().dirs().state.join("submissions").join(transfer::local_name(&file.file_id));
+    let dir = downloads.join(transfer::local_name(&file.file_id));
     create_private_dir(&dir).map_err(|error| Error::io(&dir, error))?;
     let path = dir.join(name);
     lectern_client::download(session.client(), &file.file_id, &path, true, &|_| {}).await?;

@@ -7,12 +7,9 @@ use std::path::{Path, PathBuf};
 use lectern_client::private_file;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use tokio::sync::Mutex;
 
+use crate::files::path_lock;
 use crate::session::Session;
-
-/// Ensures that reads and updates of draft files run one at a time, in the order they were requested.
-static FILE_LOCK: Mutex<()> = Mutex::const_new(());
 
 /// Returns the path of a user's draft file. `kind` names the subdirectory, and `subject` identifies the draft, such as
 /// `cs101/quiz1`.
@@ -30,7 +27,7 @@ pub async fn read<K>(file: PathBuf) -> K
 where
     K: Default + DeserializeOwned + Send + 'static,
 {
-    run_exclusive(move || read_blocking(&file)).await
+    run_exclusive(file, read_blocking).await
 }
 
 /// Applies `change` to the draft in a file. The file is deleted if the draft becomes empty (the default value). Returns
@@ -39,20 +36,23 @@ pub async fn change<K>(file: PathBuf, change: impl FnOnce(&mut K) + Send + 'stat
 where
     K: Clone + Default + PartialEq + Serialize + DeserializeOwned + 'static,
 {
-    run_exclusive(move || {
-        let before: K = read_blocking(&file);
+    run_exclusive(file, move |file| {
+        let before: K = read_blocking(file);
         let mut draft = before.clone();
         change(&mut draft);
-        draft == before || write(&file, &draft)
+        draft == before || write(file, &draft)
     })
     .await
 }
 
-/// Runs blocking file I/O on a background thread, one job at a time.
-async fn run_exclusive<T: Default + Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> T {
-    let guard = FILE_LOCK.lock().await;
+/// Runs blocking file I/O on a background thread. The jobs for one file run in the order they were requested.
+async fn run_exclusive<T: Default + Send + 'static>(
+    file: PathBuf,
+    work: impl FnOnce(&Path) -> T + Send + 'static,
+) -> T {
+    let guard = path_lock::lock(&file).await;
     let task = tokio::task::spawn_blocking(move || {
-        let result = work();
+        let result = work(&file);
         drop(guard);
         result
     });
