@@ -111,8 +111,8 @@ pub const ENTRIES: &[Entry] = &[
         cx.start(gradebook::screen::explain_scores(&it.course, &it.who().username));
     })
     .keys(&[EXPLAIN_SCORES]),
-    Entry::new("Message a student", Needs::STUDENT, |it, cx| cx.push(message(&it.course, "", &[it.who()])))
-        .words("write to a student privately, contact a student, send a private message, private note, direct message")
+    Entry::new("Write to a student", Needs::STUDENT, |it, cx| cx.push(message(&it.course, "", &[it.who()])))
+        .words("message a student privately, contact a student, send a private message, private note, direct message")
         .command("thread message {} {user} --title TEXT --body TEXT")
         .keys(&[MESSAGE, MESSAGE_LIST]),
     Entry::new("Email a student", Needs::STUDENT, |it, cx| cx.push(RecipientsScreen::new(&it.course, "", [it.who()])))
