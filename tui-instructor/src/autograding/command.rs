@@ -12,7 +12,7 @@ use lectern_frontend::features::coursework::assignment;
 use lectern_frontend::features::json;
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::session::progress::Spinner;
-use lectern_frontend::session::{Change as _, Error, Query as _, Result, Session, input, output};
+use lectern_frontend::session::{Change as _, Error, OptionalRead as _, Query as _, Result, Session, input, output};
 use lectern_frontend::text;
 use lectern_proto::PUBLIC_TESTS;
 use lectern_proto::v1::{self, CheckScores, RerunAction};
@@ -212,8 +212,7 @@ async fn show_found(target: &AssignmentRef, found: &v1::GetCheckerResponse, sess
         None => format!("{target} has no tests. Set them with: test set {target} BUNDLE"),
     })?;
 
-    // Only remarks follow, which a failed read leaves out.
-    let details = assignment::get(target, session).await.unwrap_or_default();
+    let Some(details) = assignment::get(target, session).await.or_warn("the assignment") else { return Ok(()) };
     if details.starter_held {
         session.note(&trial::held_remedy(target));
     }
