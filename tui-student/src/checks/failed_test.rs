@@ -84,13 +84,11 @@ pub fn to_request(
 ) -> v1::CreateThreadRequest {
     let title = format!("Test: {}", question.test);
     v1::CreateThreadRequest {
-        course: assignment.course.clone(),
-        assignment: assignment.assignment.clone(),
         title: title[..title.floor_char_boundary(MAX_TITLE_BYTES)].trim_end().into(),
         body: question.to_string(),
         visibility: v1::ThreadVisibility::Private.into(),
         asked_of: asked_of.into(),
-        ..Default::default()
+        ..assignment.request()
     }
 }
 

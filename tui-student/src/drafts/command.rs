@@ -16,7 +16,7 @@ pub async fn run(command: DraftCommand, session: &Session) -> Result<()> {
             let text = lectern_frontend::session::input::read_text(&file)?;
             let base = match base {
                 Some(base) => base,
-                None => latest_revision(&assignment, session).await?,
+                None => super::find(&assignment, 0, false, session).await?.map_or(0, |latest| latest.revision),
             };
             save(&assignment, text, base, session).await
         }
@@ -35,19 +35,9 @@ pub async fn run(command: DraftCommand, session: &Session) -> Result<()> {
     }
 }
 
-/// Returns the draft's latest revision number, or 0 if no draft was saved.
-async fn latest_revision(assignment: &AssignmentRef, session: &Session) -> Result<u64> {
-    Ok(super::find(assignment, 0, false, session).await?.map_or(0, |draft| draft.revision))
-}
-
 async fn save(assignment: &AssignmentRef, text: String, base_revision: u64, session: &Session) -> Result<()> {
-    let request = v1::SaveDraftRequest {
-        course: assignment.course.clone(),
-        assignment: assignment.assignment.clone(),
-        text,
-        base_revision,
-        device_label: session.device_label(),
-    };
+    let request =
+        v1::SaveDraftRequest { text, base_revision, device_label: session.device_label(), ..assignment.request() };
     let response = session.call(request).await?;
     let saved = response.saved.unwrap_or_default();
     let mut value = json::draft(&saved);

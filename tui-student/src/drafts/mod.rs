@@ -40,8 +40,7 @@ impl fmt::Display for OtherVersion {
 /// Fetches the team's draft if the user is in a team and `own` is false. Otherwise fetches the user's own draft. Fails
 /// with `NOT_FOUND` if there is no draft.
 pub async fn get(assignment: &AssignmentRef, revision: u64, own: bool, session: &Session) -> Result<v1::DraftRevision> {
-    let (course, assignment) = (assignment.course.clone(), assignment.assignment.clone());
-    let request = v1::GetDraftRequest { course, assignment, revision, own };
+    let request = v1::GetDraftRequest { revision, own, ..assignment.request() };
     Ok(session.call(request).await?.draft.unwrap_or_default())
 }
 
@@ -87,7 +86,6 @@ impl Query for DraftRevisions {
     }
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let AssignmentRef { course, assignment } = self.0.clone();
-        session.list(v1::ListDraftRevisionsRequest { course, assignment, ..Default::default() }).await
+        session.list(self.0.request::<v1::ListDraftRevisionsRequest>()).await
     }
 }

@@ -45,7 +45,7 @@ pub(crate) fn form(assignment: &v1::Assignment) -> FormScreen<Student> {
     let title = format!("Ask for an extension of {}", assignment.slug);
     let screen = FormScreen::new(title, "your request", form, move |form| {
         let seconds = parse(&form.text("time")).map_err(|message| FieldError { field: "time", message })?;
-        let request = super::request_time(assignment_ref.clone(), seconds, form.text("reason"));
+        let request = v1::RequestTimeRequest { seconds, reason: form.text("reason"), ..assignment_ref.request() };
         Ok(Job::change(request, |done, cx| {
             cx.toast(Tone::Good, extension_request::describe(&done.request.unwrap_or_default()));
         }))

@@ -2,7 +2,7 @@
 
 use lectern_client::{Code, Reason};
 use lectern_frontend::features::coursework::assignment::unsubmitted_status;
-use lectern_frontend::features::coursework::{source, transfer};
+use lectern_frontend::features::coursework::{source, submission, transfer};
 use lectern_frontend::features::deadlines::late_rule;
 use lectern_frontend::features::grading::course_grade::{current_grade, final_grade};
 use lectern_frontend::features::grading::{course_grade, explanation, rubric, what_if};
@@ -138,7 +138,7 @@ async fn what_if(course: &CourseArg, scores: &[WhatIfScoreArg], session: &Sessio
 async fn show(assignment: &AssignmentRef, session: &Session) -> Result<()> {
     let row = fetch_one(assignment, session).await?;
     let comments = match &row.grade {
-        Some(grade) if grade.attempt > 0 => fetch_attempt(assignment, grade.attempt, session).await?,
+        Some(grade) if grade.attempt > 0 => submission::get(assignment, "", grade.attempt, session).await?,
         _ => v1::Submission::default(),
     };
     let mut value = json::my_grade(&row);
@@ -149,17 +149,6 @@ async fn show(assignment: &AssignmentRef, session: &Session) -> Result<()> {
     let work = work_states(&assignment.course, std::slice::from_ref(&row), session).await?;
     session
         .show(value, || [vec![describe(&row, &work, explanation.as_ref(), assignment)], comments].concat().join("\n"))
-}
-
-/// Fetches the graded attempt, which includes the grader's line comments.
-async fn fetch_attempt(assignment: &AssignmentRef, attempt: u32, session: &Session) -> Result<v1::Submission> {
-    let request = v1::GetSubmissionRequest {
-        course: assignment.course.clone(),
-        assignment: assignment.assignment.clone(),
-        attempt,
-        ..Default::default()
-    };
-    Ok(session.call(request).await?.submission.unwrap_or_default())
 }
 
 /// Formats a grade with its deductions, rubric scores and feedback.

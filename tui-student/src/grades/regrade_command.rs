@@ -10,12 +10,7 @@ use super::args::RegradeCommand;
 pub async fn run(command: RegradeCommand, session: &Session) -> Result<()> {
     match command {
         RegradeCommand::Request { assignment, criterion, body } => {
-            let request = v1::RequestRegradeRequest {
-                course: assignment.course,
-                assignment: assignment.assignment,
-                criterion,
-                body: body.read()?,
-            };
+            let request = v1::RequestRegradeRequest { criterion, body: body.read()?, ..assignment.request() };
             regrade::show(&session.call(request).await?.thread.unwrap_or_default(), regrade::STAFF, session)
         }
         RegradeCommand::List { course } => {

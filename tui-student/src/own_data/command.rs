@@ -140,10 +140,7 @@ fn stored_file(dir: &str, file: &v1::FileRef) -> MirrorFile {
 /// Returns the files to export for an assignment: attempts, check results, the draft, late-work requests and quiz
 /// attempts.
 async fn assignment_files(name: &AssignmentRef, dir: &str, session: &Session) -> Result<Vec<MirrorFile>> {
-    let (course, assignment) = (name.course.clone(), name.assignment.clone());
-    let attempts: Vec<v1::Submission> = session
-        .list(v1::ListAttemptsRequest { course: course.clone(), assignment: assignment.clone(), ..Default::default() })
-        .await?;
+    let attempts = session.list(name.request::<v1::ListAttemptsRequest>()).await?;
     let mut files = Vec::new();
     for attempt in &attempts {
         let attempt_dir = format!("{dir}/attempt-{}", attempt.attempt);
@@ -160,27 +157,15 @@ async fn assignment_files(name: &AssignmentRef, dir: &str, session: &Session) ->
             Err(error) => return Err(error),
         }
     }
-    let draft = v1::GetDraftRequest { course: course.clone(), assignment: assignment.clone(), revision: 0, own: false };
-    match session.call(draft).await {
-        Ok(answer) => {
-            files.extend(answer.draft.iter().map(|it| json_file(&format!("{dir}/draft.json"), &json::draft(it))));
-        }
-        Err(error) if error.is_refused_for(Reason::NotFound) => {}
-        Err(error) => return Err(error),
-    }
-    let requests: Vec<v1::ExtensionRequest> = session
-        .list(v1::ListExtensionRequestsRequest {
-            course: course.clone(),
-            assignment: assignment.clone(),
-            ..Default::default()
-        })
-        .await?;
+    let draft = crate::drafts::find(name, 0, false, session).await?;
+    files.extend(draft.iter().map(|it| json_file(&format!("{dir}/draft.json"), &json::draft(it))));
+    let requests = session.list(name.request::<v1::ListExtensionRequestsRequest>()).await?;
     for request in &requests {
         let attempt_dir = format!("{dir}/extension-{}", request.request_id);
         files.push(json_file(&format!("{attempt_dir}.json"), &json::extension_request(request)));
         files.extend(request.files.iter().map(|file| stored_file(&attempt_dir, file)));
     }
-    let quiz_attempts = match session.call(v1::GetQuizRequest { course, assignment, with_assignment: false }).await {
+    let quiz_attempts = match quiz::get(name, session).await {
         Ok(found) => found.attempts.len(),
         Err(error) if matches!(Reason::named(error.reason()), Some(Reason::NotFound | Reason::WrongType)) => 0,
         Err(error) => return Err(error),

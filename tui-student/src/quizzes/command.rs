@@ -52,13 +52,7 @@ async fn cost_warning(quiz: &AssignmentRef, session: &Session) -> Result<Option<
 
 async fn start(quiz: &AssignmentRef, code: Option<String>, session: &Session) -> Result<()> {
     let access_code = code.as_deref().map(input::text_or_stdin).transpose()?.unwrap_or_default().trim().to_owned();
-    let request = v1::StartQuizAttemptRequest {
-        course: quiz.course.clone(),
-        assignment: quiz.assignment.clone(),
-        access_code,
-        timed_assignment: false,
-    };
-    let started = session.call(request).await?;
+    let started = session.call(v1::StartQuizAttemptRequest { access_code, ..quiz.request() }).await?;
     let value = json!({
         "attempt": started.attempt, "resumed": started.resumed, "ends_at": json::time(started.ends_at_ms),
         "now": json::time(Some(started.now_ms)),
@@ -94,12 +88,11 @@ async fn save(quiz: &AssignmentRef, number: u32, typed: &str, base: Option<u64>,
         output::note(remark);
     }
     let request = v1::SaveAnswerRequest {
-        course: quiz.course.clone(),
-        assignment: quiz.assignment.clone(),
         attempt: attempt.attempt,
         number,
         answer: Some(answer),
         base_revision: base.unwrap_or(question.revision),
+        ..quiz.request()
     };
     let saved = session.call(request).await?;
     let value = json!({
@@ -146,11 +139,7 @@ async fn finish(quiz: &AssignmentRef, yes: bool, session: &Session) -> Result<()
     if !yes && !input::confirm(&question)? {
         return session.show(json!({ "finished": false }), || "Nothing was submitted. Your attempt continues.".into());
     }
-    let request = v1::FinishQuizAttemptRequest {
-        course: quiz.course.clone(),
-        assignment: quiz.assignment.clone(),
-        attempt: attempt.attempt,
-    };
+    let request = v1::FinishQuizAttemptRequest { attempt: attempt.attempt, ..quiz.request() };
     let done = session.call(request).await?.attempt.unwrap_or_default();
     session.show(quiz_json::attempt(&done), || quiz::attempt_status(&done, text::now_ms()))
 }

@@ -2,7 +2,6 @@
 
 use lectern_frontend::features::coursework::{submission, transfer};
 use lectern_frontend::features::json;
-use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::session::{Result, Session};
 use lectern_proto::v1;
 use serde_json::json;
@@ -13,19 +12,19 @@ pub async fn run(command: SubmissionCommand, session: &Session) -> Result<()> {
     match command {
         SubmissionCommand::List { assignment } => submission::print_attempts(&assignment, "", session).await,
         SubmissionCommand::Show { assignment, attempt } => {
-            let found = get(&assignment, attempt, session).await?;
+            let found = submission::get(&assignment, "", attempt, session).await?;
             session.show(json::submission(&found), || submission::describe(&found))
         }
         SubmissionCommand::Fetch { assignment, attempt, into } => {
-            let found = get(&assignment, attempt, session).await?;
+            let found = submission::get(&assignment, "", attempt, session).await?;
             transfer::save_files(&found.files, &into, session).await
         }
         SubmissionCommand::Read { assignment, attempt, file, pages } => {
-            let found = get(&assignment, attempt, session).await?;
+            let found = submission::get(&assignment, "", attempt, session).await?;
             submission::read_file(&found, file.as_deref(), pages, session).await
         }
         SubmissionCommand::Choose { assignment, attempt } => {
-            let request = super::choose(assignment, attempt);
+            let request = v1::ChooseAttemptRequest { attempt, ..assignment.request() };
             let counted = session.call(request).await?.counted.unwrap_or_default();
             session.show(json!({ "counted": json::counted(Some(&counted)) }), || {
                 submission::explain_counted_attempt(&counted, "you")
@@ -36,8 +35,4 @@ pub async fn run(command: SubmissionCommand, session: &Session) -> Result<()> {
             session.show(json!({ "withdrawn": pledge }), || "Upload cancelled. Nothing was submitted.".into())
         }
     }
-}
-
-async fn get(assignment: &AssignmentRef, attempt: u32, session: &Session) -> Result<v1::Submission> {
-    submission::get(assignment, "", attempt, session).await
 }

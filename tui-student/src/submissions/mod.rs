@@ -51,8 +51,7 @@ impl Query for MyAttempts {
     }
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let AssignmentRef { course, assignment } = self.0.clone();
-        let requests = session.list(v1::ListExtensionRequestsRequest { course, assignment, ..Default::default() });
+        let requests = session.list(self.0.request::<v1::ListExtensionRequestsRequest>());
         let (found, requests) = tokio::try_join!(submission::attempts(&self.0, "", session), requests)?;
         Ok(Attempts {
             attempts: found.attempts,
@@ -75,10 +74,4 @@ impl Query for SaveReceipt {
         let Self(AssignmentRef { course, assignment }, attempt) = self;
         Ok(save_for_attempt(course, assignment, *attempt, session).await?.1)
     }
-}
-
-/// Returns the request that makes an attempt the one that counts.
-pub fn choose(assignment: AssignmentRef, attempt: u32) -> v1::ChooseAttemptRequest {
-    let AssignmentRef { course, assignment } = assignment;
-    v1::ChooseAttemptRequest { course, assignment, attempt, ..Default::default() }
 }

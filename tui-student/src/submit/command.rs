@@ -127,8 +127,7 @@ pub async fn run(args: SubmitArgs, session: &Session) -> Result<()> {
     if let Some((attempt, question)) = choice
         && input::confirm_with(&question, "Make it count?")?
     {
-        let AssignmentRef { course, assignment } = assignment;
-        session.call(v1::ChooseAttemptRequest { course, assignment, attempt, ..Default::default() }).await?;
+        session.call(v1::ChooseAttemptRequest { attempt, ..assignment.request() }).await?;
         output::note(&format!("Attempt {attempt} counts."));
     }
     Ok(())
@@ -344,8 +343,7 @@ fn single_archive(args: &SubmitArgs) -> Option<&Path> {
 }
 
 async fn fetch_assignment(assignment: &AssignmentRef, session: &Session) -> Result<v1::GetAssignmentResponse> {
-    let AssignmentRef { course, assignment } = assignment.clone();
-    session.call(v1::GetAssignmentRequest { course, assignment }).await
+    session.call(assignment.request::<v1::GetAssignmentRequest>()).await
 }
 
 /// Returns the assignment to submit to. Also returns the working folder if the folder's files should be submitted.

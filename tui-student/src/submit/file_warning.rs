@@ -29,8 +29,7 @@ pub(super) async fn print_during<T>(
     session: &Session,
 ) -> Result<T> {
     let warning = async {
-        let AssignmentRef { course, assignment: slug } = assignment.clone();
-        let found = match session.call(v1::GetAssignmentRequest { course, assignment: slug }).await {
+        let found = match session.call(assignment.request::<v1::GetAssignmentRequest>()).await {
             Ok(details) => details.assignment,
             // The submission itself reports what is wrong with the server.
             Err(_) => offline::assignment(session, assignment).await,

@@ -260,11 +260,10 @@ async fn save_draft(
         guard.reset();
     }
     let request = v1::SaveDraftRequest {
-        course: assignment_ref.course.clone(),
-        assignment: assignment_ref.assignment.clone(),
         text: draft.text.clone(),
         base_revision: guard.base(draft.base),
         device_label: session.device_label(),
+        ..assignment_ref.request()
     };
     let response = call_with_retries(session, key, request, reply, Message::DraftWaits).await?;
     guard.record_save(&response);

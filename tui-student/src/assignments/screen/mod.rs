@@ -41,7 +41,7 @@ use crate::extensions::screen as more_time;
 use crate::grades::screen::GradeScreen;
 use crate::quizzes::screen::QuizScreen;
 use crate::submissions::screen::Attempt;
-use crate::submissions::{self, Attempts, MyAttempts};
+use crate::submissions::{Attempts, MyAttempts};
 use crate::ui::keys::{MORE_TIME, START, TESTS};
 use crate::ui::labels;
 use crate::workbench::screen::Workbench;
@@ -223,7 +223,8 @@ impl AssignmentScreen {
             consequence: format!("{late}All attempts are kept. You can choose again."),
             yes: "make it count".into(),
         };
-        let job = Job::change(submissions::choose(self.assignment_ref.clone(), submission.attempt), |chosen, cx| {
+        let request = v1::ChooseAttemptRequest { attempt: submission.attempt, ..self.assignment_ref.request() };
+        let job = Job::change(request, |chosen, cx| {
             cx.toast(Tone::Good, explain_counted_attempt(&chosen.counted.unwrap_or_default(), "you"));
         });
         cx.start(job.confirm(question).failing("No attempt was chosen"));
