@@ -15,7 +15,7 @@ use crate::failure::{connect_failure_reason, root_cause, status_message};
 use crate::node::{Lane, Node};
 use crate::nodes::Nodes;
 use crate::shared_reads::SharedReads;
-use crate::watch::{EventStream, Placement, StatusStream};
+use crate::watch::{EventStream, Placement};
 use crate::{AnyResponse, ClientError, ClientOptions, EncodedCall, Issuer, Link, Reason, Secret, call};
 
 /// The timeout of an attempt on a saturated link. A node's own timeout is 1.5 times this value.
@@ -249,11 +249,6 @@ impl Client {
             views.push((address, view));
         }
         views
-    }
-
-    /// Streams the cluster status from one node, and switches to another node if that one fails.
-    pub fn watch_status(&self) -> StatusStream {
-        StatusStream::start(self.clone())
     }
 
     /// Sets the token for this client and all its clones. Passing `None` signs out. The token must come from the

@@ -104,7 +104,7 @@ pub use submit::{NewPush, NewSubmission, OnStage, Stage, SubmitOutcome, submit_w
 pub use tonic::Code;
 pub use tutor::{AnswerStream, DraftStream, citation_label, cited_pages, merge_citations};
 pub use upload::{OnProgress, Progress, upload, upload_declared, upload_files};
-pub use watch::{EventStream, StatusStream, WatchItem};
+pub use watch::{EventStream, WatchItem};
 
 use std::time::{SystemTime, UNIX_EPOCH};
 

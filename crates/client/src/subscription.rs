@@ -1,8 +1,9 @@
-//! Keeps a server stream open: reconnects when it breaks, and moves an open app's stream to a random member.
+//! Keeps the stream of events open: reconnects when it breaks, and moves an open app's stream to a random member.
 
 use std::sync::Arc;
 use std::time::Duration;
 
+use lectern_proto::v1::WatchEvent;
 use tonic::{Status, Streaming};
 
 use crate::attempt::record_response;
@@ -11,6 +12,7 @@ use crate::connection::Connection;
 use crate::error::{FailureKind, classify_failure, final_error, server_reason};
 use crate::failure::plain_cause;
 use crate::node::Node;
+use crate::watch::Subscription;
 use crate::{Client, ClientError, Link, Reason};
 
 /// How long to wait for a message before treating the node as dead. Nodes send a heartbeat every 15 seconds.
@@ -19,58 +21,16 @@ const IDLE_TIMEOUT: Duration = Duration::from_secs(35);
 /// slowly, and a single try would leave most clients on the node whose address they were given.
 const MOVE_TRIES: u32 = 8;
 
-/// A subscription to a server stream, which is reopened whenever it breaks.
-pub(crate) trait Subscription: Send + Sync {
-    type Message: Send;
-
-    /// Opens the stream on a connection to `node`.
-    fn open(
-        &self,
-        node: &Node,
-        connection: &Connection,
-    ) -> impl Future<Output = Result<Streaming<Self::Message>, Status>> + Send;
-
-    /// Forwards a message to the reader. Returns false if the reader has been dropped.
-    fn on_message(&mut self, message: Self::Message) -> impl Future<Output = bool> + Send;
-
-    /// Returns true if the stream spreads the load, and its node has just confirmed that it is up to date. Another node
-    /// can then take over without repeating or missing a message.
-    fn can_spread(&self) -> bool {
-        false
-    }
-
-    /// Returns false if the stream's node has said that it can't get writes committed.
-    fn accepts_writes(&self) -> bool {
-        true
-    }
-
-    /// Returns true if a stream that starts with this message continues the same history at the same position.
-    fn continues_with(&self, _first: &Self::Message) -> bool {
-        false
-    }
-
-    /// Returns the time over which the node has asked its watchers to spread their return.
-    fn reconnect_window(&self) -> Duration {
-        Duration::ZERO
-    }
-
-    /// Called when the stream breaks, before reconnecting.
-    fn on_disconnect(&mut self);
-
-    /// Forwards the cluster's refusal to the reader.
-    fn on_refusal(&mut self, error: ClientError) -> impl Future<Output = ()> + Send;
-}
-
 /// A stream that is open on a node.
-struct OpenStream<M> {
+struct OpenStream {
     node: Arc<Node>,
     connection: Arc<Connection>,
-    messages: Streaming<M>,
+    messages: Streaming<WatchEvent>,
 }
 
 /// Keeps a subscription open, reconnecting with backoff. Stops when the cluster refuses the subscription or the reader
 /// is dropped.
-pub(crate) async fn run_subscription<F: Subscription>(client: Client, mut subscription: F) {
+pub(crate) async fn run_subscription(client: Client, mut subscription: Subscription) {
     let max_backoff = client.options().max_backoff;
     let mut backoff = Backoff::new(max_backoff);
     let mut avoid = Vec::new();
@@ -116,7 +76,7 @@ pub(crate) async fn run_subscription<F: Subscription>(client: Client, mut subscr
         // All of a node's apps lose it at the same moment, so each waits for a random time. Its user needn't know,
         // because calls don't wait, and the next stream catches up.
         if delivered && client.stays_open() {
-            tokio::time::sleep(jitter(subscription.reconnect_window().max(max_backoff))).await;
+            tokio::time::sleep(jitter(subscription.reconnect_window.max(max_backoff))).await;
             continue;
         }
 
@@ -135,10 +95,10 @@ pub(crate) async fn run_subscription<F: Subscription>(client: Client, mut subscr
 
 /// Reads from `node` until the stream breaks, and updates `node` if the stream moves. Returns `Ok` if the
 /// subscription's reader has been dropped.
-async fn read_from<F: Subscription>(
+async fn read_from(
     client: &Client,
     node: &mut Arc<Node>,
-    subscription: &mut F,
+    subscription: &mut Subscription,
     move_tries: &mut u32,
     delivered: &mut bool,
 ) -> Result<(), Status> {
@@ -182,7 +142,7 @@ async fn read_from<F: Subscription>(
             return Ok(());
         }
         // After a failed call, the node gets calls again once it has proved to be healthy.
-        if subscription.can_spread() && subscription.accepts_writes() && !has_just_tried {
+        if subscription.can_spread() && subscription.accepts_writes && !has_just_tried {
             client.nodes().set_own_node(&node.address);
             client.nodes().close_unused(&node.address);
         }
@@ -190,11 +150,7 @@ async fn read_from<F: Subscription>(
 }
 
 /// Opens the subscription's stream on `node`. An open app waits for as long as the node answers pings.
-async fn open<F: Subscription>(
-    client: &Client,
-    node: &Arc<Node>,
-    subscription: &F,
-) -> Result<OpenStream<F::Message>, Status> {
+async fn open(client: &Client, node: &Arc<Node>, subscription: &Subscription) -> Result<OpenStream, Status> {
     let options = client.options();
     client.nodes().resolve(node, options.call_deadline).await;
     let limit =
@@ -213,8 +169,8 @@ async fn open<F: Subscription>(
     .await
 }
 
-impl<M> OpenStream<M> {
-    async fn next_message(&mut self) -> Result<M, Status> {
+impl OpenStream {
+    async fn next_message(&mut self) -> Result<WatchEvent, Status> {
         let message = tokio::select! {
             biased;
             message = within(IDLE_TIMEOUT, &self.node, self.messages.message()) => message,
@@ -256,11 +212,11 @@ fn finish_move(client: &Client, node: &Node, move_tries: &mut u32) {
 
 /// Tries the members in random order, and returns the first that continues the stream, with its first message. Returns
 /// `None` if `current` comes first, or if no member answers.
-async fn open_on_random_member<F: Subscription>(
+async fn open_on_random_member(
     client: &Client,
     current: &Node,
-    subscription: &F,
-) -> Option<(OpenStream<F::Message>, F::Message)> {
+    subscription: &Subscription,
+) -> Option<(OpenStream, WatchEvent)> {
     // Only some heartbeats name the members.
     if client.nodes().members().is_empty() {
         client.status_of(&current.address).await.ok()?;

@@ -1,25 +1,23 @@
-//! Streams course events and cluster status. Both streams reconnect automatically.
+//! Streams course events. The stream reconnects automatically.
 
-use std::pin::Pin;
-use std::task::{Context, Poll};
 use std::time::Duration;
 
 use lectern_proto::v1;
-use lectern_rpc::v1::cluster_service_client::ClusterServiceClient;
 use lectern_rpc::v1::watch_service_client::WatchServiceClient;
 use tokio::sync::mpsc;
-use tokio_stream::Stream;
 use tonic::{Request, Status, Streaming};
 
 use crate::connection::Connection;
 use crate::node::Node;
-use crate::subscription::{Subscription, run_subscription};
+use crate::subscription::run_subscription;
 use crate::{Client, ClientError};
 
 /// The number of items to buffer for a slow reader. When the buffer is full, backpressure makes the node wait.
 const CHANNEL_CAPACITY: usize = 256;
 /// The longest time that a node can ask its watchers to wait before they reconnect.
 const MAX_RECONNECT_WINDOW: Duration = Duration::from_secs(25);
+
+type ItemSender = mpsc::Sender<Result<WatchItem, ClientError>>;
 
 /// An item yielded by an `EventStream`.
 #[derive(Clone, Debug, PartialEq)]
@@ -54,18 +52,7 @@ impl EventStream {
     pub(crate) fn start(client: Client, after_index: u64, courses: Vec<String>, placement: Placement) -> Self {
         let (sender, items) = mpsc::channel(CHANNEL_CAPACITY);
         tokio::spawn(async move {
-            let subscription = EventSubscription {
-                client: client.clone(),
-                position: after_index,
-                epoch: 0,
-                courses,
-                needs_resync: false,
-                placement,
-                is_after_heartbeat: false,
-                accepts_writes: true,
-                reconnect_window: Duration::ZERO,
-                sender: sender.clone(),
-            };
+            let subscription = Subscription::new(client.clone(), after_index, courses, placement, sender.clone());
             tokio::select! {
                 () = sender.closed() => {}
                 () = run_subscription(client, subscription) => {}
@@ -80,48 +67,8 @@ impl EventStream {
     }
 }
 
-impl Stream for EventStream {
-    type Item = Result<WatchItem, ClientError>;
-
-    fn poll_next(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<Self::Item>> {
-        self.items.poll_recv(context)
-    }
-}
-
-/// A stream of cluster status updates.
-#[derive(Debug)]
-pub struct StatusStream {
-    items: mpsc::Receiver<Result<v1::GetStatusResponse, ClientError>>,
-}
-
-impl StatusStream {
-    pub(crate) fn start(client: Client) -> Self {
-        let (sender, items) = mpsc::channel(1);
-        tokio::spawn(async move {
-            let subscription = StatusSubscription { client: client.clone(), sender: sender.clone() };
-            tokio::select! {
-                () = sender.closed() => {}
-                () = run_subscription(client, subscription) => {}
-            }
-        });
-        Self { items }
-    }
-
-    /// Waits for the next status update.
-    pub async fn next(&mut self) -> Option<Result<v1::GetStatusResponse, ClientError>> {
-        self.items.recv().await
-    }
-}
-
-impl Stream for StatusStream {
-    type Item = Result<v1::GetStatusResponse, ClientError>;
-
-    fn poll_next(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<Self::Item>> {
-        self.items.poll_recv(context)
-    }
-}
-
-struct EventSubscription {
+/// A subscription to the events, whose stream is reopened whenever it breaks.
+pub(crate) struct Subscription {
     client: Client,
     /// The log index up to which all events have been received.
     position: u64,
@@ -134,24 +81,36 @@ struct EventSubscription {
     /// True if the last message was a heartbeat.
     is_after_heartbeat: bool,
     /// False if the node's last status said that it is stalled, or can't forward calls to the leader.
-    accepts_writes: bool,
-    /// What the last heartbeat asked for.
-    reconnect_window: Duration,
-    sender: mpsc::Sender<Result<WatchItem, ClientError>>,
+    pub(crate) accepts_writes: bool,
+    /// The time over which the last heartbeat asked the watchers to spread their return.
+    pub(crate) reconnect_window: Duration,
+    sender: ItemSender,
 }
 
-impl EventSubscription {
+impl Subscription {
+    fn new(client: Client, after_index: u64, courses: Vec<String>, placement: Placement, sender: ItemSender) -> Self {
+        Self {
+            client,
+            position: after_index,
+            epoch: 0,
+            courses,
+            needs_resync: false,
+            placement,
+            is_after_heartbeat: false,
+            accepts_writes: true,
+            reconnect_window: Duration::ZERO,
+            sender,
+        }
+    }
+
     /// Passes on a change. Returns false if nobody listens.
     async fn deliver(&self, item: WatchItem) -> bool {
         self.client.forget_reads();
         self.sender.send(Ok(item)).await.is_ok()
     }
-}
 
-impl Subscription for EventSubscription {
-    type Message = v1::WatchEvent;
-
-    async fn open(&self, node: &Node, connection: &Connection) -> Result<Streaming<v1::WatchEvent>, Status> {
+    /// Opens the stream on a connection to `node`.
+    pub(crate) async fn open(&self, node: &Node, connection: &Connection) -> Result<Streaming<v1::WatchEvent>, Status> {
         let is_app = self.placement == Placement::Spread;
         let mut request = Request::new(v1::WatchRequest {
             after_index: self.position,
@@ -169,7 +128,8 @@ impl Subscription for EventSubscription {
         Ok(stream)
     }
 
-    async fn on_message(&mut self, mut event: v1::WatchEvent) -> bool {
+    /// Forwards a message to the reader. Returns false if the reader has been dropped.
+    pub(crate) async fn on_message(&mut self, mut event: v1::WatchEvent) -> bool {
         self.needs_resync = false;
         self.is_after_heartbeat = event.kind() == v1::EventKind::Heartbeat;
         if self.is_after_heartbeat {
@@ -201,56 +161,27 @@ impl Subscription for EventSubscription {
         self.deliver(item).await
     }
 
-    fn can_spread(&self) -> bool {
+    /// Returns true if the stream spreads the load, and its node has just confirmed that it is up to date. Another node
+    /// can then take over without repeating or missing a message.
+    pub(crate) fn can_spread(&self) -> bool {
         self.placement == Placement::Spread && self.is_after_heartbeat
     }
 
-    fn accepts_writes(&self) -> bool {
-        self.accepts_writes
-    }
-
-    fn continues_with(&self, first: &v1::WatchEvent) -> bool {
+    /// Returns true if a stream that starts with this message continues the same history at the same position.
+    pub(crate) fn continues_with(&self, first: &v1::WatchEvent) -> bool {
         first.kind() == v1::EventKind::Heartbeat && first.epoch == self.epoch
     }
 
-    fn reconnect_window(&self) -> Duration {
-        self.reconnect_window
-    }
-
-    fn on_disconnect(&mut self) {
+    /// Called when the stream breaks, before reconnecting.
+    pub(crate) fn on_disconnect(&mut self) {
         self.is_after_heartbeat = false;
         // Position 0 means "start from now", so reconnecting at that position would miss the events sent while
         // disconnected.
         self.needs_resync = self.position == 0;
     }
 
-    async fn on_refusal(&mut self, error: ClientError) {
-        // Ignore the send error if the reader has been dropped.
-        let _ = self.sender.send(Err(error)).await;
-    }
-}
-
-struct StatusSubscription {
-    client: Client,
-    sender: mpsc::Sender<Result<v1::GetStatusResponse, ClientError>>,
-}
-
-impl Subscription for StatusSubscription {
-    type Message = v1::GetStatusResponse;
-
-    async fn open(&self, _node: &Node, connection: &Connection) -> Result<Streaming<v1::GetStatusResponse>, Status> {
-        let stream = ClusterServiceClient::new(connection.channel()).watch_status(v1::WatchStatusRequest {}).await?;
-        Ok(stream.into_inner())
-    }
-
-    async fn on_message(&mut self, status: v1::GetStatusResponse) -> bool {
-        self.client.learn(&status);
-        self.sender.send(Ok(status)).await.is_ok()
-    }
-
-    fn on_disconnect(&mut self) {}
-
-    async fn on_refusal(&mut self, error: ClientError) {
+    /// Forwards the cluster's refusal to the reader.
+    pub(crate) async fn on_refusal(&self, error: ClientError) {
         // Ignore the send error if the reader has been dropped.
         let _ = self.sender.send(Err(error)).await;
     }
@@ -264,18 +195,8 @@ mod tests {
     #[tokio::test]
     async fn resync_rewinds_watch_position() {
         let (sender, _items) = mpsc::channel(CHANNEL_CAPACITY);
-        let mut subscription = EventSubscription {
-            client: Client::connect(crate::ClientOptions::new(["127.0.0.1:1"])).unwrap(),
-            position: 0,
-            epoch: 0,
-            courses: Vec::new(),
-            needs_resync: false,
-            placement: Placement::Stay,
-            is_after_heartbeat: false,
-            accepts_writes: true,
-            reconnect_window: Duration::ZERO,
-            sender,
-        };
+        let client = Client::connect(crate::ClientOptions::new(["127.0.0.1:1"])).unwrap();
+        let mut subscription = Subscription::new(client, 0, Vec::new(), Placement::Stay, sender);
         let mut positions = Vec::new();
         for (epoch, index, kind) in [
             (1, 50, v1::EventKind::Heartbeat),
