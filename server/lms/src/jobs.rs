@@ -97,7 +97,7 @@ fn expire_upload(tx: &mut Tx<'_, '_>, upload_id: &str) -> Result<usize> {
     let end_ms = upload::expiry_ms(tx.store, session.expires_at_ms, tx.now_ms())?;
     if end_ms >= tx.now_ms() {
         let what = What::UploadId(upload_id.into());
-        schedule::at(tx, end_ms + 1, upload_id.as_bytes(), ScheduleRecord { what: Some(what) });
+        schedule::at(tx, end_ms + 1, upload_id.as_bytes(), what);
         return Ok(0);
     }
     if !session.pledge_id.is_empty() {

@@ -1,7 +1,7 @@
 //! Anonymous grading: assigns the numbers that replace students' names, and reveals the names afterwards.
 
 use lectern_proto::internal::v1::schedule_record::What;
-use lectern_proto::internal::v1::{AssignmentRecord, ScheduleRecord, ScheduledNumbering};
+use lectern_proto::internal::v1::{AssignmentRecord, ScheduledNumbering};
 use lectern_proto::v1::EventKind;
 
 use crate::access::context::{Audience, Tx};
@@ -69,7 +69,7 @@ fn number_batch(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, after_key: &
             after_key: last.clone(),
         };
         let id = [b"numbers ", &**last].concat();
-        schedule::at(tx, tx.now_ms(), &id, ScheduleRecord { what: Some(What::Numbering(next)) });
+        schedule::at(tx, tx.now_ms(), &id, What::Numbering(next));
     }
     Ok(rows.len())
 }

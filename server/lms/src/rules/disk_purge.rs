@@ -55,5 +55,5 @@ pub(crate) fn run(tx: &mut Tx<'_, '_>) -> StoreResult<()> {
 }
 
 fn schedule_at(tx: &mut Tx<'_, '_>, time_ms: i64) {
-    schedule::at(tx, time_ms, SCHEDULE_ID, ScheduleRecord { what: Some(What::DiskPurge(ScheduledDiskPurge {})) });
+    schedule::at(tx, time_ms, SCHEDULE_ID, What::DiskPurge(ScheduledDiskPurge {}));
 }

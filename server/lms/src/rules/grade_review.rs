@@ -7,8 +7,7 @@ use lectern_grading::results::Occasion;
 use lectern_grading::{Edition, Percent, contract, points};
 use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{
-    AssignmentRecord, CourseGradeRecord, FinalGradeRecord, GradeRecord, GradingPolicyRecord, ScheduleRecord,
-    ScheduledGradeReview,
+    AssignmentRecord, CourseGradeRecord, FinalGradeRecord, GradeRecord, GradingPolicyRecord, ScheduledGradeReview,
 };
 use lectern_proto::v1::{CourseState, CourseTotal, EventKind};
 
@@ -44,7 +43,7 @@ fn course_state(store: &dyn Store, course_id: &CourseId) -> StoreResult<CourseSt
 fn schedule_batch(tx: &mut Tx<'_, '_>, job: ScheduledGradeReview) {
     let kind = if job.stores { "store " } else { "review " };
     let id = [kind.as_bytes(), job.course_id.as_bytes()].concat();
-    schedule::at(tx, schedule::LOW_PRIORITY, &id, ScheduleRecord { what: Some(What::GradeReview(job)) });
+    schedule::at(tx, schedule::LOW_PRIORITY, &id, What::GradeReview(job));
 }
 
 /// A course's calculation before and after an upgrade. Without an upgrade, they are the same.

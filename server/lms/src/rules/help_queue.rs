@@ -12,8 +12,7 @@ use std::collections::BTreeSet;
 
 use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{
-    AssignmentRecord, CheckRecord, HelpQueueRecord, ScheduleRecord, ScheduledHelp, TicketChange, TicketRecord,
-    TicketStatus,
+    AssignmentRecord, CheckRecord, HelpQueueRecord, ScheduledHelp, TicketChange, TicketRecord, TicketStatus,
 };
 use lectern_proto::v1::{CheckReport, EventKind, TestVisibility, TicketState};
 
@@ -40,7 +39,7 @@ fn announce(tx: &mut Tx<'_, '_>, queue: &HelpQueueRecord) {
     let delay_ms = if help_queue::is_open(queue, tx.now_ms()) { 0 } else { LINGER_MS };
     let id = format!("help {} {}", queue.course_id, queue.number);
     let job = ScheduledHelp { course_id: queue.course_id.clone(), number: queue.number };
-    schedule::at(tx, queue.closes_at_ms + delay_ms, id.as_bytes(), ScheduleRecord { what: Some(What::HelpQueue(job)) });
+    schedule::at(tx, queue.closes_at_ms + delay_ms, id.as_bytes(), What::HelpQueue(job));
 }
 
 /// A scheduled job that announces a queue's closing, and later ends its remaining tickets. Returns the amount of work

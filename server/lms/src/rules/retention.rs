@@ -4,7 +4,7 @@
 //! again, because the rule may have changed. After a backup is restored, an overdue entry runs immediately.
 
 use lectern_proto::internal::v1::schedule_record::What;
-use lectern_proto::internal::v1::{CourseRecord, CourseRetentionRecord, ScheduleRecord, ScheduledRetention};
+use lectern_proto::internal::v1::{CourseRecord, CourseRetentionRecord, ScheduledRetention};
 use lectern_proto::v1::EventKind;
 
 use crate::access::context::{Audience, Tx};
@@ -33,7 +33,7 @@ pub(crate) fn reschedule_all(tx: &mut Tx<'_, '_>) {
 
 fn add_schedule_entry(tx: &mut Tx<'_, '_>, at_ms: i64, entry: ScheduledRetention) {
     let id = [b"retention ", entry.course_id.as_bytes(), &[u8::from(entry.all_after)]].concat();
-    schedule::at(tx, at_ms.max(tx.now_ms()), &id, ScheduleRecord { what: Some(What::Retention(entry)) });
+    schedule::at(tx, at_ms.max(tx.now_ms()), &id, What::Retention(entry));
 }
 
 /// Runs a retention entry: starts deleting a course's work if that is due, or reschedules the next batch of courses.

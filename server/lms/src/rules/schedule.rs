@@ -12,8 +12,8 @@ pub(crate) const LOW_PRIORITY: i64 = 0;
 /// Schedules an entry for `time_ms`.
 ///
 /// `id` distinguishes entries with the same time. Scheduling the same time and id again replaces the entry.
-pub(crate) fn at(tx: &mut Tx<'_, '_>, time_ms: i64, id: &[u8], entry: ScheduleRecord) {
-    tx.put(tables::Schedule, (time_ms, id), &entry);
+pub(crate) fn at(tx: &mut Tx<'_, '_>, time_ms: i64, id: &[u8], what: What) {
+    tx.put(tables::Schedule, (time_ms, id), &ScheduleRecord { what: Some(what) });
 }
 
 /// Schedules an event that notifies watchers when a material or module is released or an assignment opens.
@@ -22,6 +22,6 @@ pub(crate) fn at(tx: &mut Tx<'_, '_>, time_ms: i64, id: &[u8], entry: ScheduleRe
 pub(crate) fn release(tx: &mut Tx<'_, '_>, release_at_ms: Option<i64>, course_id: &CourseId, id: &str) {
     if let Some(time_ms) = release_at_ms.filter(|time| *time > tx.now_ms()) {
         let release = ScheduledRelease { course_id: course_id.into(), id: id.into() };
-        at(tx, time_ms, id.as_bytes(), ScheduleRecord { what: Some(What::Release(release)) });
+        at(tx, time_ms, id.as_bytes(), What::Release(release));
     }
 }

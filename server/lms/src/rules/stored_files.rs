@@ -9,7 +9,7 @@
 use std::collections::BTreeSet;
 
 use lectern_proto::internal::v1::schedule_record::What;
-use lectern_proto::internal::v1::{FileRecord, FileUse, ScheduleRecord, UploadChunkRecord, UploadRecord};
+use lectern_proto::internal::v1::{FileRecord, FileUse, UploadChunkRecord, UploadRecord};
 use lectern_proto::v1::FileDeclaration;
 
 use crate::access::context::Tx;
@@ -124,12 +124,7 @@ pub(crate) fn reassign(
 pub(crate) fn drop_hold(tx: &mut Tx<'_, '_>, digest: &[u8], holder_id: &str) -> StoreResult<()> {
     tx.delete(tables::ChunkHolds, (digest, holder_id));
     if !is_held(&*tx.store, digest)? {
-        schedule::at(
-            tx,
-            schedule::LOW_PRIORITY,
-            digest,
-            ScheduleRecord { what: Some(What::ChunkDigest(digest.into())) },
-        );
+        schedule::at(tx, schedule::LOW_PRIORITY, digest, What::ChunkDigest(digest.into()));
     }
     Ok(())
 }

@@ -3,7 +3,7 @@
 use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{
     CheckLeaseRecord, CheckRecord, CheckRunnerRecord, CheckTryRecord, RunnerPauseRecord, RunnerProcessRecord,
-    ScheduleRecord, ScheduledLeaseEnd,
+    ScheduledLeaseEnd,
 };
 use lectern_proto::v1::CheckState;
 
@@ -103,7 +103,7 @@ fn schedule_expiry(tx: &mut Tx<'_, '_>, check: &CheckRecord, lease: &CheckLeaseR
     let at_ms = end_ms.min(tx.now_ms() + REASSIGN_AFTER_MS) + 1;
     let end = ScheduledLeaseEnd { check_id: check.check_id.clone(), lease_id: lease.lease_id.clone() };
     let id = [b"lease ", lease.lease_id.as_bytes()].concat();
-    schedule::at(tx, at_ms, &id, ScheduleRecord { what: Some(What::LeaseEnd(end)) });
+    schedule::at(tx, at_ms, &id, What::LeaseEnd(end));
 }
 
 /// Returns true if the process that holds the lease has asked for work recently.

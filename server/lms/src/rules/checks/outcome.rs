@@ -1,9 +1,7 @@
 //! Records the outcome of a check, and delivers it to all students whose attempts share the check.
 
 use lectern_proto::internal::v1::schedule_record::What;
-use lectern_proto::internal::v1::{
-    AssignmentRecord, CheckRecord, CheckReportRecord, CourseRecord, ScheduleRecord, ScheduledOutcome,
-};
+use lectern_proto::internal::v1::{AssignmentRecord, CheckRecord, CheckReportRecord, CourseRecord, ScheduledOutcome};
 use lectern_proto::v1::{CheckReport, CheckState, EventKind};
 use prost::Message as _;
 
@@ -77,7 +75,7 @@ pub(crate) fn redeliver(
 
 fn schedule_batch(tx: &mut Tx<'_, '_>, job: ScheduledOutcome) {
     let id = [b"outcome ", job.check_id.as_bytes(), job.user_id.as_bytes()].concat();
-    schedule::at(tx, schedule::LOW_PRIORITY, &id, ScheduleRecord { what: Some(What::CheckOutcome(job)) });
+    schedule::at(tx, schedule::LOW_PRIORITY, &id, What::CheckOutcome(job));
 }
 
 /// Runs a scheduled job that delivers an outcome to the next batch of attempts. Returns the amount of work done.

@@ -13,7 +13,7 @@
 //! A run that a ticket of the help queue shares keeps its files, and lives for as long as the ticket can be restored.
 
 use lectern_proto::internal::v1::schedule_record::What;
-use lectern_proto::internal::v1::{CheckLeaseRecord, PublicRunRecord, ScheduleRecord, UploadRecord};
+use lectern_proto::internal::v1::{CheckLeaseRecord, PublicRunRecord, UploadRecord};
 use lectern_proto::v1::{CheckLease, CheckReport, CheckState};
 
 use crate::access::context::Tx;
@@ -41,8 +41,8 @@ pub(crate) fn begin(tx: &mut Tx<'_, '_>, run: &PublicRunRecord) -> StoreResult<(
     quota.run_id.clone_from(&run.run_id);
     tx.put(tables::RunQuotas, key, &quota);
     tx.put(tables::PublicRuns, &run.run_id, run);
-    let (id, what) = (("quota ", &*run.run_id).encode(), Some(What::RunQuotaKey(tables::RunQuotas.key(key))));
-    schedule::at(tx, run.begun_at_ms + QUOTA_WINDOW_MS, &id, ScheduleRecord { what });
+    let id = ("quota ", &*run.run_id).encode();
+    schedule::at(tx, run.begun_at_ms + QUOTA_WINDOW_MS, &id, What::RunQuotaKey(tables::RunQuotas.key(key)));
     schedule_watch(tx, &run.run_id, run.begun_at_ms + WATCH_INTERVAL_MS);
     Ok(())
 }
@@ -163,12 +163,7 @@ pub(crate) fn delete_shared(tx: &mut Tx<'_, '_>, run_id: &str) -> StoreResult<()
     leave_state(tx, &run)?;
     delete_files(tx, &mut run)?;
     if let Some(upload) = tx.store.get(tables::Uploads, run_id)? {
-        schedule::at(
-            tx,
-            schedule::LOW_PRIORITY,
-            run_id.as_bytes(),
-            ScheduleRecord { what: Some(What::UploadId(run_id.into())) },
-        );
+        schedule::at(tx, schedule::LOW_PRIORITY, run_id.as_bytes(), What::UploadId(run_id.into()));
         tx.put(tables::Uploads, run_id, &UploadRecord { expires_at_ms: 0, ..upload });
     }
     tx.delete(tables::PublicRuns, run_id);
@@ -176,8 +171,7 @@ pub(crate) fn delete_shared(tx: &mut Tx<'_, '_>, run_id: &str) -> StoreResult<()
 }
 
 fn schedule_watch(tx: &mut Tx<'_, '_>, run_id: &str, at_ms: i64) {
-    let what = Some(What::PublicRunId(run_id.into()));
-    schedule::at(tx, at_ms, &("run ", run_id).encode(), ScheduleRecord { what });
+    schedule::at(tx, at_ms, &("run ", run_id).encode(), What::PublicRunId(run_id.into()));
 }
 
 /// A scheduled job that retries, fails or deletes a public run that has been in one state too long or lost its runner.

@@ -11,9 +11,7 @@
 use std::collections::BTreeSet;
 
 use lectern_proto::internal::v1::schedule_record::What;
-use lectern_proto::internal::v1::{
-    AssignmentRecord, CourseRecord, ScheduleRecord, ScheduledRecalculation, ScheduledRecheck,
-};
+use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, ScheduledRecalculation, ScheduledRecheck};
 use lectern_proto::v1::CourseState;
 
 use crate::access::context::Tx;
@@ -120,7 +118,7 @@ fn schedule_batch(tx: &mut Tx<'_, '_>, at_ms: i64, sweep: ScheduledRecheck) {
         id.extend_from_slice(students_digest.as_bytes());
     }
 
-    schedule::at(tx, at_ms.max(tx.now_ms()), &id, ScheduleRecord { what: Some(What::Recheck(sweep)) });
+    schedule::at(tx, at_ms.max(tx.now_ms()), &id, What::Recheck(sweep));
 }
 
 /// Returns the recalculation that a sweep makes.

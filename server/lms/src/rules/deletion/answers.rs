@@ -15,9 +15,7 @@
 //! last change.
 
 use lectern_proto::internal::v1::schedule_record::What;
-use lectern_proto::internal::v1::{
-    IdempotencyRecord, Outcome, RedactionSubjects, ScheduleRecord, ScheduledRedaction, outcome,
-};
+use lectern_proto::internal::v1::{IdempotencyRecord, Outcome, RedactionSubjects, ScheduledRedaction, outcome};
 use lectern_proto::v1::{self, EnrollmentType};
 use prost::Message as _;
 
@@ -75,7 +73,7 @@ fn has_id(sorted: &[String], id: &[u8]) -> bool {
 }
 
 fn reschedule(tx: &mut Tx<'_, '_>, job: ScheduledRedaction) {
-    schedule::at(tx, schedule::LOW_PRIORITY, SCHEDULE_ID, ScheduleRecord { what: Some(What::Redaction(job)) });
+    schedule::at(tx, schedule::LOW_PRIORITY, SCHEDULE_ID, What::Redaction(job));
 }
 
 /// Redacts the next batch of stored responses. Returns the number of records read.

@@ -4,7 +4,7 @@
 //! made before joining a team, and they never purged the disks.
 
 use lectern_proto::internal::v1::schedule_record::What;
-use lectern_proto::internal::v1::{AuditRecord, ScheduleRecord, ScheduledCleanup};
+use lectern_proto::internal::v1::{AuditRecord, ScheduledCleanup};
 use lectern_proto::v1::CourseState;
 
 use crate::access::context::Tx;
@@ -21,7 +21,7 @@ use crate::store::prelude::*;
 const BATCH: usize = 200;
 
 fn reschedule(tx: &mut Tx<'_, '_>, job: ScheduledCleanup) {
-    schedule::at(tx, schedule::LOW_PRIORITY, b"cleanup", ScheduleRecord { what: Some(What::Cleanup(job)) });
+    schedule::at(tx, schedule::LOW_PRIORITY, b"cleanup", What::Cleanup(job));
 }
 
 /// Redoes the deletions found in the next batch of courses or audit entries. Returns the amount of work done.

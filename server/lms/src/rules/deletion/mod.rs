@@ -10,8 +10,8 @@ pub(crate) mod cleanup;
 mod rows;
 mod threads;
 
+use lectern_proto::internal::v1::ScheduledDeletion;
 use lectern_proto::internal::v1::schedule_record::What;
-use lectern_proto::internal::v1::{ScheduleRecord, ScheduledDeletion};
 use lectern_proto::v1::EventKind;
 
 use crate::access::context::{Audience, Tx};
@@ -139,7 +139,7 @@ fn schedule_batch(tx: &mut Tx<'_, '_>, deletion: ScheduledDeletion) {
     // Use distinct job ids, because a course can be deleted while an earlier job is still deleting its students' work.
     let kind: &[u8] = if deletion.with_grades { b"all work " } else { b"work " };
     let id = [kind, deletion.course_id.as_bytes(), b" ", deletion.user_id.as_bytes()].concat();
-    schedule::at(tx, schedule::LOW_PRIORITY, &id, ScheduleRecord { what: Some(What::Deletion(deletion)) });
+    schedule::at(tx, schedule::LOW_PRIORITY, &id, What::Deletion(deletion));
 }
 
 /// Runs the next batch of a deletion. Returns the amount of work done.

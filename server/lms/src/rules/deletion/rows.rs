@@ -5,8 +5,7 @@ use std::collections::BTreeSet;
 use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{
     CountedRecord, DraftRevisionRecord, ExtensionRequestRecord, GradeRecord, LineCommentRecord, MarkingRecord,
-    QuizAttemptRecord, RunQuotaRecord, ScheduleRecord, ScheduledDeletion, SubmissionRecord, TeamSetRecord,
-    UploadRecord,
+    QuizAttemptRecord, RunQuotaRecord, ScheduledDeletion, SubmissionRecord, TeamSetRecord, UploadRecord,
 };
 
 use crate::access::context::Tx;
@@ -181,8 +180,7 @@ pub(super) fn expire_uploads(tx: &mut Tx<'_, '_>, at: &ScheduledDeletion) -> Sto
     let work = uploads.len() / 10;
     for (key, upload) in uploads {
         if upload.course_id == at.course_id && (at.user_id.is_empty() || upload.user_id == at.user_id) {
-            let what = Some(What::UploadId(upload.upload_id.clone()));
-            schedule::at(tx, schedule::LOW_PRIORITY, &key, ScheduleRecord { what });
+            schedule::at(tx, schedule::LOW_PRIORITY, &key, What::UploadId(upload.upload_id.clone()));
             tx.put(tables::Uploads, tables::Uploads.parts(&key), &UploadRecord { expires_at_ms: 0, ..upload });
         }
     }

@@ -4,8 +4,8 @@
 //! A deleted course can't be reopened, so no new files can arrive. Chunks are deleted once no other file refers to them
 //! (`stored_files.rs`). The material and assignment rows are kept, because the audit trail refers to them.
 
+use lectern_proto::internal::v1::ScheduledPurge;
 use lectern_proto::internal::v1::schedule_record::What;
-use lectern_proto::internal::v1::{ScheduleRecord, ScheduledPurge};
 
 use crate::access::context::Tx;
 use crate::records::checks::checker;
@@ -43,7 +43,7 @@ pub(crate) fn begin(tx: &mut Tx<'_, '_>, course_id: &CourseId) {
 
 fn schedule_batch(tx: &mut Tx<'_, '_>, purge: ScheduledPurge) {
     let id = if purge.material_id.is_empty() { &purge.course_id } else { &purge.material_id }.encode();
-    schedule::at(tx, schedule::LOW_PRIORITY, &id, ScheduleRecord { what: Some(What::Purge(purge)) });
+    schedule::at(tx, schedule::LOW_PRIORITY, &id, What::Purge(purge));
 }
 
 /// Deletes the files of the next material or assignment. Returns the number of chunks in those files.

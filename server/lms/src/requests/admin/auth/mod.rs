@@ -11,7 +11,7 @@
 //! other sign-ins.
 
 use lectern_proto::internal::v1::{
-    ActivateAccount, IssueToken, ScheduleRecord, SetPassword, TokenRecord, TouchToken, UserRecord, schedule_record,
+    ActivateAccount, IssueToken, SetPassword, TokenRecord, TouchToken, UserRecord, schedule_record,
 };
 use lectern_proto::v1::{
     ChangePasswordResponse, ListTokensRequest, ListTokensResponse, RevokeTokenRequest, RevokeTokenResponse,
@@ -108,7 +108,7 @@ pub(crate) fn add_token(
     }
     tx.put(tables::Tokens, token_id, &token);
     tx.put_raw(tables::TokensByUser, (user_id, token_id), Vec::new());
-    let expiry = ScheduleRecord { what: Some(schedule_record::What::TokenId(token_id.to_vec())) };
+    let expiry = schedule_record::What::TokenId(token_id.to_vec());
     schedule::at(tx, token.expires_at_ms, token_id, expiry);
     Ok(token)
 }

@@ -12,7 +12,7 @@
 //! the logs of all courses.
 
 use lectern_proto::internal::v1::schedule_record::What;
-use lectern_proto::internal::v1::{AuditRecord, ScheduleRecord, ScheduledErasure, Words};
+use lectern_proto::internal::v1::{AuditRecord, ScheduledErasure, Words};
 use lectern_proto::v1::{self, UserState};
 
 use crate::access::context::Tx;
@@ -135,7 +135,7 @@ fn schedule_batch(tx: &mut Tx<'_, '_>, erasure: ScheduledErasure) {
         id.push(1);
     }
     let id = blake3::hash(&id);
-    schedule::at(tx, now_ms, id.as_bytes(), ScheduleRecord { what: Some(What::Erasure(erasure)) });
+    schedule::at(tx, now_ms, id.as_bytes(), What::Erasure(erasure));
 }
 
 /// Removes the user's names from the next batch of audit entries, and schedules the following batch if needed. Returns

@@ -6,7 +6,7 @@
 //! early stays ended.
 
 use lectern_proto::internal::v1::schedule_record::What;
-use lectern_proto::internal::v1::{AssignmentRecord, CorrectTime, ScheduleRecord, ScheduledTimeMark, SubmissionRecord};
+use lectern_proto::internal::v1::{AssignmentRecord, CorrectTime, ScheduledTimeMark, SubmissionRecord};
 
 use crate::access::context::Tx;
 use crate::records::{assignment, dates, submission};
@@ -46,7 +46,7 @@ pub(crate) fn correct_time(tx: &mut Tx<'_, '_>, command: &CorrectTime) -> Result
 
 fn schedule_batch(tx: &mut Tx<'_, '_>, entry: ScheduledTimeMark) {
     let id = ("time ", entry.before_index).encode();
-    schedule::at(tx, schedule::LOW_PRIORITY, &id, ScheduleRecord { what: Some(What::TimeMark(entry)) });
+    schedule::at(tx, schedule::LOW_PRIORITY, &id, What::TimeMark(entry));
 }
 
 /// Runs the next batch of repairs after a time correction: first submissions, then course dates. Returns the number of

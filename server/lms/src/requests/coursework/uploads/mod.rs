@@ -14,7 +14,7 @@
 //! limited, because a student could otherwise declare several versions and upload the best one after the deadline.
 
 use lectern_proto::internal::v1::schedule_record::What;
-use lectern_proto::internal::v1::{CourseRecord, ScheduleRecord, UploadChunkRecord, UploadPurpose, UploadRecord};
+use lectern_proto::internal::v1::{CourseRecord, UploadChunkRecord, UploadPurpose, UploadRecord};
 use lectern_proto::v1::{self, FileDeclaration};
 use prost::bytes::Bytes;
 
@@ -59,7 +59,7 @@ pub(crate) fn open_session(tx: &mut Tx<'_, '_>, params: &NewSession<'_>) -> Resu
     };
     usage::open_session(tx, params.course, &session)?;
     let what = What::UploadId(session.upload_id.clone());
-    schedule::at(tx, session.expires_at_ms, session.upload_id.as_bytes(), ScheduleRecord { what: Some(what) });
+    schedule::at(tx, session.expires_at_ms, session.upload_id.as_bytes(), what);
     tx.put(tables::Uploads, &session.upload_id, &session);
     Ok(session)
 }

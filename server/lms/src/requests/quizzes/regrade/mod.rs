@@ -10,9 +10,7 @@ use std::collections::BTreeSet;
 
 use lectern_grading::points;
 use lectern_proto::internal::v1::schedule_record::What;
-use lectern_proto::internal::v1::{
-    AssignmentRecord, CourseRecord, QuizRecord, ScheduleRecord, ScheduledRegrade, Words,
-};
+use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, QuizRecord, ScheduledRegrade, Words};
 use lectern_proto::v1::{self, ItemKind, ItemRegrade, RegradeRule};
 
 use crate::access::actor::Role;
@@ -216,7 +214,7 @@ fn score_batch(
     if let Some((last, _)) = rows.last().filter(|_| more) {
         let next = ScheduledRegrade { after_key: last.clone(), ..batch.clone() };
         let id = [b"regrade ", &**last].concat();
-        schedule::at(tx, tx.now_ms(), &id, ScheduleRecord { what: Some(What::Regrade(next)) });
+        schedule::at(tx, tx.now_ms(), &id, What::Regrade(next));
     }
     Ok(BatchResult { scanned: rows.len(), changed: u32::try_from(changes.len()).expect("BATCH fits in u32"), more })
 }

@@ -6,9 +6,7 @@ mod resume;
 pub(super) mod switch_results;
 
 use lectern_proto::internal::v1::schedule_record::What;
-use lectern_proto::internal::v1::{
-    AssignmentRecord, CheckWalk, CheckerRecord, CourseRecord, ScheduleRecord, ScheduledCheckWalk,
-};
+use lectern_proto::internal::v1::{AssignmentRecord, CheckWalk, CheckerRecord, CourseRecord, ScheduledCheckWalk};
 use lectern_proto::v1::EventKind;
 
 use crate::access::context::{Audience, Tx};
@@ -93,7 +91,7 @@ fn schedule_batch(tx: &mut Tx<'_, '_>, job: ScheduledCheckWalk) {
     // The id includes the kind of walk, so that different walks don't overwrite each other's job.
     let kind = u8::try_from(job.walk).unwrap_or(0);
     let id = [b"checks ", job.assignment_id.as_bytes(), &[kind]].concat();
-    schedule::at(tx, schedule::LOW_PRIORITY, &id, ScheduleRecord { what: Some(What::CheckWalk(job)) });
+    schedule::at(tx, schedule::LOW_PRIORITY, &id, What::CheckWalk(job));
 }
 
 fn finish(tx: &mut Tx<'_, '_>, job: &ScheduledCheckWalk) -> StoreResult<()> {

@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 
 use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{
-    AssignmentRecord, CourseRecord, QuizAttemptRecord, ScheduleRecord, ScheduledQuizEnd, ScheduledQuizWatch,
+    AssignmentRecord, CourseRecord, QuizAttemptRecord, ScheduledQuizEnd, ScheduledQuizWatch,
 };
 use lectern_proto::v1::EventKind;
 
@@ -63,12 +63,7 @@ pub(crate) fn schedule_close(
             attempt: attempt.attempt,
         };
         let id = ("quiz ", attempt.assignment_id(), attempt.user_id(), attempt.attempt).encode();
-        schedule::at(
-            tx,
-            end.saturating_add(1).max(tx.now_ms()),
-            &id,
-            ScheduleRecord { what: Some(What::QuizEnd(entry)) },
-        );
+        schedule::at(tx, end.saturating_add(1).max(tx.now_ms()), &id, What::QuizEnd(entry));
     }
     if timed::is_timed(assignment) {
         attempt_record::notify_of_dates(tx, attempt);
@@ -125,7 +120,7 @@ fn schedule_batch(tx: &mut Tx<'_, '_>, quiz: &AssignmentRecord, after_user_id: &
     let (course_id, assignment_id) = (quiz.course_id.clone(), quiz.assignment_id.clone());
     let id = [b"quiz watch ", assignment_id.as_bytes(), after_user_id.as_bytes()].concat();
     let entry = ScheduledQuizWatch { course_id, assignment_id, after_user_id: after_user_id.into() };
-    schedule::at(tx, tx.now_ms(), &id, ScheduleRecord { what: Some(What::QuizWatch(entry)) });
+    schedule::at(tx, tx.now_ms(), &id, What::QuizWatch(entry));
 }
 
 /// Reschedules the closing of the next batch of open attempts. Returns the number of attempts in the batch.

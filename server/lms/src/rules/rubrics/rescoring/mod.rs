@@ -6,8 +6,8 @@
 use lectern_grading::points;
 use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{
-    AssignmentRecord, CheckWalk, CourseRecord, GradeRecord, MarkingRecord, RubricRecord, ScheduleRecord,
-    ScheduledRecalculation, ScheduledRescore, Words,
+    AssignmentRecord, CheckWalk, CourseRecord, GradeRecord, MarkingRecord, RubricRecord, ScheduledRecalculation,
+    ScheduledRescore, Words,
 };
 
 use crate::access::context::Tx;
@@ -76,7 +76,7 @@ pub(crate) fn rescore_batch(
     if more && let Some((last, _)) = rows.last() {
         let next = ScheduledRescore { after_key: last.clone(), ..job.clone() };
         let id = [b"rescore ", &**last].concat();
-        schedule::at(tx, tx.now_ms(), &id, ScheduleRecord { what: Some(What::Rescore(next)) });
+        schedule::at(tx, tx.now_ms(), &id, What::Rescore(next));
     } else {
         follow_points(tx, job)?;
         follow_tests(tx, assignment)?;

@@ -8,7 +8,7 @@ mod pending;
 mod students;
 
 use lectern_proto::internal::v1::schedule_record::What;
-use lectern_proto::internal::v1::{RecalculationRecord, ScheduleRecord, ScheduledRecalculation};
+use lectern_proto::internal::v1::{RecalculationRecord, ScheduledRecalculation};
 use lectern_proto::v1::EventKind;
 
 use crate::access::context::{Audience, Tx};
@@ -110,5 +110,5 @@ fn schedule_rest(tx: &mut Tx<'_, '_>, mut job: ScheduledRecalculation) {
     }
 
     let id = [b"recalculate ", job.recalculation_id.as_bytes()].concat();
-    schedule::at(tx, tx.now_ms(), &id, ScheduleRecord { what: Some(What::Recalculation(job)) });
+    schedule::at(tx, tx.now_ms(), &id, What::Recalculation(job));
 }
