@@ -36,7 +36,7 @@ pub struct ClusterAddress {
 impl ClusterAddress {
     /// Returns `HOST:PORT`.
     pub fn endpoint(&self) -> String {
-        join_host_port(&self.host, self.port)
+        host_and_port(&self.host, self.port)
     }
 
     /// Returns `HOST:PORT` for each node.
@@ -69,7 +69,7 @@ impl FromStr for ClusterAddress {
         let invalid = || ClientError::usage(format!("{text:?} is not an address: write lectern://HOST:PORT"));
         let mut nodes = host_port.trim_end_matches('/').split(',').map(split_host_port);
         let (host, port) = nodes.next().flatten().ok_or_else(invalid)?;
-        let others: Option<_> = nodes.map(|node| node.map(|(host, port)| join_host_port(&host, port))).collect();
+        let others: Option<_> = nodes.map(|node| node.map(|(host, port)| host_and_port(&host, port))).collect();
         Ok(Self { host, port, others: others.ok_or_else(invalid)?, fingerprint })
     }
 }
@@ -108,7 +108,8 @@ fn split_host_port(host_port: &str) -> Option<(String, u16)> {
     Some((host.to_owned(), port))
 }
 
-fn join_host_port(host: &str, port: u16) -> String {
+/// Joins a host and a port. An IPv6 address gets brackets.
+pub fn host_and_port(host: &str, port: u16) -> String {
     if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") }
 }
 

@@ -1,9 +1,8 @@
 //! Resumable downloads. Data is written to a hidden file, which is renamed only after its digest has been verified.
 
-use std::fs;
-use std::io::{self, SeekFrom};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
+use std::{fs, io};
 
 use lectern_proto::{CHUNK_BYTES, v1};
 use lectern_rpc::v1::file_service_client::FileServiceClient;
@@ -122,21 +121,10 @@ impl PartialFile {
     /// Opens or creates the partial file. Keeps the complete chunks from any earlier download.
     async fn open(destination: &Path, file_id: &str) -> Result<Self, ClientError> {
         let (path, file) = lock_partial_file(destination, file_id)?;
-        let opened = async {
-            let mut file = File::from_std(file);
-            let whole = file.metadata().await?.len() / CHUNK_BYTES as u64 * CHUNK_BYTES as u64;
-            file.set_len(whole).await?;
-            let mut hasher = blake3::Hasher::new();
-            let mut buffer = vec![0; CHUNK_BYTES];
-            loop {
-                let read = file.read(&mut buffer).await?;
-                if read == 0 {
-                    return Ok((file, hasher, whole));
-                }
-                hasher.update(&buffer[..read]);
-            }
-        };
-        let (file, hasher, bytes) = opened.await.map_err(|error: io::Error| ClientError::io(&path, error))?;
+        let mut file = File::from_std(file);
+        let io_error = |error| ClientError::io(&path, error);
+        let bytes = whole_chunks(file.metadata().await.map_err(io_error)?.len());
+        let hasher = truncate_and_hash(&mut file, bytes).await.map_err(io_error)?;
         Ok(Self { path, file, hasher, bytes, last_message_at: Instant::now() })
     }
 
@@ -198,25 +186,12 @@ impl PartialFile {
     /// Truncates the file to a whole number of chunks, because a download stream must start at a chunk boundary. The
     /// incomplete chunk is downloaded again.
     async fn truncate_to_whole_chunks(&mut self) -> Result<(), ClientError> {
-        let whole = self.bytes / CHUNK_BYTES as u64 * CHUNK_BYTES as u64;
+        let whole = whole_chunks(self.bytes);
         if whole == self.bytes {
             return Ok(());
         }
-        let rewound = async {
-            self.file.flush().await?;
-            self.file.set_len(whole).await?;
-            self.file.seek(SeekFrom::Start(0)).await?;
-            let mut hasher = blake3::Hasher::new();
-            let mut buffer = vec![0; CHUNK_BYTES];
-            loop {
-                let read = self.file.read(&mut buffer).await?;
-                if read == 0 {
-                    return Ok(hasher);
-                }
-                hasher.update(&buffer[..read]);
-            }
-        };
-        self.hasher = rewound.await.map_err(|error: io::Error| ClientError::io(&self.path, error))?;
+        self.hasher =
+            truncate_and_hash(&mut self.file, whole).await.map_err(|error| ClientError::io(&self.path, error))?;
         self.bytes = whole;
         Ok(())
     }
@@ -236,6 +211,24 @@ impl PartialFile {
         stored.await.map_err(|error: io::Error| ClientError::io(destination, error))?;
         move_into_place(&self.path, destination, overwrite)
     }
+}
+
+fn whole_chunks(bytes: u64) -> u64 {
+    bytes / CHUNK_BYTES as u64 * CHUNK_BYTES as u64
+}
+
+/// Cuts the file off after `length` bytes, and reads it to its new end.
+async fn truncate_and_hash(file: &mut File, length: u64) -> io::Result<blake3::Hasher> {
+    file.flush().await?;
+    file.set_len(length).await?;
+    file.rewind().await?;
+
+    let mut hasher = blake3::Hasher::new();
+    let mut buffer = vec![0; CHUNK_BYTES];
+    while let read @ 1.. = file.read(&mut buffer).await? {
+        hasher.update(&buffer[..read]);
+    }
+    Ok(hasher)
 }
 
 /// Opens and locks the hidden file for a download. If another process holds the lock, uses a different file name,

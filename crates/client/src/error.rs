@@ -5,7 +5,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use tonic::{Code, Status};
-use tonic_types::StatusExt as _;
+use tonic_types::{ErrorDetails, StatusExt as _};
 
 use crate::Reason;
 
@@ -460,6 +460,11 @@ pub(crate) fn server_reason(status: &Status) -> Option<String> {
     status.get_details_error_info().map(|info| info.reason).filter(|reason| !reason.is_empty())
 }
 
+/// Creates a status that carries its reason, as a node's does.
+pub(crate) fn status_with_reason(code: Code, reason: Reason, message: impl Into<String>) -> Status {
+    Status::with_error_details(code, message, ErrorDetails::with_error_info(reason.as_str(), "lectern", []))
+}
+
 pub(crate) fn classify_failure(status: &Status) -> FailureKind {
     let reason = server_reason(status);
     match (status.code(), reason.as_deref().and_then(Reason::named)) {
@@ -510,8 +515,6 @@ fn code_name(code: Code) -> &'static str {
 #[cfg(test)]
 mod tests {
     use std::collections::HashMap;
-
-    use tonic_types::ErrorDetails;
 
     use super::*;
 

@@ -69,19 +69,14 @@ fn is_permanent_failure(status: &Status) -> bool {
 #[cfg(test)]
 mod tests {
     use tonic::Code;
-    use tonic_types::{ErrorDetails, StatusExt as _};
 
     use super::*;
+    use crate::error::status_with_reason;
 
     #[test]
     fn export_is_retried_unless_permanently_refused() {
-        let status = |code, reason: &str| {
-            Status::with_error_details(code, "", ErrorDetails::with_error_info(reason, "lectern", []))
-        };
-        assert!(
-            !is_permanent_failure(&status(Code::Aborted, "STALE_REVISION"))
-                && !is_permanent_failure(&Status::unavailable("gone"))
-        );
-        assert!(is_permanent_failure(&status(Code::PermissionDenied, "WRONG_ROLE")));
+        assert!(!is_permanent_failure(&status_with_reason(Code::Aborted, Reason::StaleRevision, "")));
+        assert!(!is_permanent_failure(&Status::unavailable("gone")));
+        assert!(is_permanent_failure(&status_with_reason(Code::PermissionDenied, Reason::WrongRole, "")));
     }
 }

@@ -6,10 +6,10 @@
 
 use tonic::metadata::MetadataMap;
 use tonic::{Code, Status};
-use tonic_types::{ErrorDetails, StatusExt as _};
 
 use crate::attempt::attach_token;
 use crate::connection::Connection;
+use crate::error::status_with_reason;
 use crate::node::Node;
 use crate::{Client, Reason, Secret};
 
@@ -72,6 +72,5 @@ impl Client {
 /// Creates the `OTHER_CLUSTER` refusal, for a call that needs a token but reached a node of a different cluster.
 pub(crate) fn other_cluster_status(address: &str) -> Status {
     let message = format!("{address} is not the server that you signed in to; your token was not sent there");
-    let details = ErrorDetails::with_error_info(Reason::OtherCluster.as_str(), "lectern", []);
-    Status::with_error_details(Code::Unauthenticated, message, details)
+    status_with_reason(Code::Unauthenticated, Reason::OtherCluster, message)
 }

@@ -8,9 +8,9 @@ use std::time::Duration;
 use lectern_proto::FORMAT;
 use lectern_proto::v1::{GetStatusResponse, UpgradeStage};
 use tonic::{Code, Status};
-use tonic_types::{ErrorDetails, StatusExt as _};
 
 use crate::connection::Connection;
+use crate::error::status_with_reason;
 use crate::node::Node;
 use crate::{Client, Reason};
 
@@ -71,17 +71,13 @@ impl Client {
         let statuses = self.statuses_within(STATUS_TIMEOUT).await;
         let mut releases = statuses.iter().filter_map(|(_, status)| status.as_ref().ok()).map(NodeRelease::of);
         if releases.any(|release| matches!(release, NodeRelease::Upgrading | NodeRelease::Current)) {
-            return unavailable(Reason::NoLeader, "the server is being upgraded, so nothing was changed".into());
+            let message = "the server is being upgraded, so nothing was changed";
+            return status_with_reason(Code::Unavailable, Reason::NoLeader, message);
         }
 
         let version = status.self_.as_ref().map_or("", |node| &node.version);
         let own_version = env!("CARGO_PKG_VERSION");
         let message = format!("the server runs Lectern {version}, which is too old for this program ({own_version})");
-        unavailable(Reason::ServerTooOld, message)
+        status_with_reason(Code::Unavailable, Reason::ServerTooOld, message)
     }
-}
-
-fn unavailable(reason: Reason, message: String) -> Status {
-    let details = ErrorDetails::with_error_info(reason.as_str(), "lectern", []);
-    Status::with_error_details(Code::Unavailable, message, details)
 }

@@ -229,9 +229,8 @@ fn tutor_error(status: &Status) -> ClientError {
 
 #[cfg(test)]
 mod tests {
-    use tonic_types::{ErrorDetails, StatusExt as _};
-
     use super::*;
+    use crate::error::status_with_reason;
 
     #[test]
     fn merges_citations_of_same_page() {
@@ -273,8 +272,7 @@ mod tests {
             assert!(error.is_transient() && error.has_reason(Reason::TutorAway), "{code:?}: {error:?}");
             assert!(!error.to_string().ends_with(": "), "{error}");
         }
-        let details = ErrorDetails::with_error_info("BUSY", "lectern", []);
-        let busy_status = Status::with_error_details(Code::ResourceExhausted, "too many wait", details);
+        let busy_status = status_with_reason(Code::ResourceExhausted, Reason::Busy, "too many wait");
         assert!(tutor_error(&busy_status).is_refused_for(Reason::Busy));
     }
 }

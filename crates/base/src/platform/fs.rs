@@ -68,12 +68,6 @@ fn is_script(path: &Path) -> bool {
     File::open(path).and_then(|mut file| file.read_exact(&mut start)).is_ok() && start == *b"#!"
 }
 
-/// Syncs a directory, so that its entries survive a power failure. Does nothing on Windows, where a directory can't be
-/// opened as a file.
-pub fn sync_dir(path: &Path) -> io::Result<()> {
-    if System::CURRENT.is_unix() { File::open(path)?.sync_all() } else { Ok(()) }
-}
-
 /// Syncs a file or directory. Succeeds on a file system that can't sync it, as is true of some network shares.
 pub fn sync_if_supported(path: &Path) -> io::Result<()> {
     if !System::CURRENT.is_unix() && path.is_dir() {

@@ -309,10 +309,7 @@ impl Outbox {
         for (file, target) in submission.files.iter().zip(&targets) {
             let (from, to) = (file.path.clone(), target.path.clone());
             let copied = tokio::task::spawn_blocking(move || copy_file(&from, &to)).await;
-            copied
-                .map_err(io::Error::other)
-                .and_then(|copied| copied)
-                .map_err(|error| ClientError::io(&file.path, error))?;
+            copied.map_err(io::Error::other).flatten().map_err(|error| ClientError::io(&file.path, error))?;
         }
         let submission = NewSubmission { files: targets, ..submission.clone() };
         let id = item_id(&self.owner, &submission, &declare(&submission.files, &|_| {}).await?);
@@ -326,15 +323,10 @@ impl Outbox {
             text: submission.text,
             comment: submission.comment,
             directory: submission.directory,
-            number: 0,
             queued_at_ms: now_ms(),
             newest_at_ms: now_ms(),
             newest_since_start: SinceStart::now(),
-            after_attempt: 0,
-            problem: None,
-            uncertain: false,
-            pledged_at_ms: None,
-            standing: Standing::Queued,
+            ..Queued::default()
         })
     }
 

@@ -2,7 +2,6 @@
 
 use std::fs;
 use std::io;
-use std::os::unix::fs::DirBuilderExt as _;
 use std::path::Path;
 
 use crate::setup::{Error, Result};
@@ -28,7 +27,7 @@ pub fn use_standard_umask() {
 
 /// Creates a folder that only its owner can open, unless it exists.
 pub fn create_folder(path: &Path) -> Result<()> {
-    fs::DirBuilder::new().recursive(true).mode(0o700).create(path).map_err(|error| failed("create", path, &error))
+    lectern_base::platform::fs::create_private_dir(path).map_err(|error| failed("create", path, &error))
 }
 
 /// Reads a text file.

@@ -16,6 +16,7 @@ mod worker;
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, TcpListener};
 
+pub use crate::address::host_and_port;
 pub use install::{InstallArgs, Installer, Plan, install, read_token};
 pub use token::{InvalidJoinToken, JoinTokenText};
 pub use worker::WorkerJoin;
@@ -25,11 +26,6 @@ pub type Error = Box<dyn std::error::Error + Send + Sync>;
 
 /// The result of a step of an installation.
 pub type Result<T> = std::result::Result<T, Error>;
-
-/// Joins a host and a port. An IPv6 address gets brackets.
-pub fn host_and_port(host: &str, port: u16) -> String {
-    if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") }
-}
 
 /// Returns the default address to listen on. For a host name, that is `::` if such a socket also accepts IPv4.
 pub fn any_address(host: &str) -> IpAddr {

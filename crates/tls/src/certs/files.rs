@@ -1,13 +1,13 @@
 //! File helpers that never lose data. A file is either newly created, or replaced atomically after its old version is
 //! backed up in `old/`.
 
-use std::fs::{self, File};
+use std::fs;
 use std::io::{self, Write as _};
-use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use lectern_base::atomic_file::Replacement;
+use lectern_base::platform;
 
 use crate::certs::CertsError;
 
@@ -18,7 +18,7 @@ pub(crate) const PUBLIC: u32 = 0o644;
 
 /// Creates a directory that only the owner can access, unless it already exists.
 pub(crate) fn create_private_dir(dir: &Path) -> Result<(), CertsError> {
-    fs::DirBuilder::new().recursive(true).mode(0o700).create(dir).map_err(|source| file_error(dir, source))
+    platform::fs::create_private_dir(dir).map_err(|source| file_error(dir, source))
 }
 
 pub(crate) fn read(path: &Path) -> Result<String, CertsError> {
@@ -68,7 +68,7 @@ fn back_up(path: &Path) -> Result<(), CertsError> {
     create_private_dir(&old)?;
     let mut at_ms = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis();
     loop {
-        let backup = old.join(format!("{at_ms}-{}", file_name(path)));
+        let backup = old.join(format!("{at_ms}-{}", path.file_name().unwrap_or_default().display()));
         match fs::hard_link(path, &backup) {
             // The file was already backed up in this millisecond. Pick another name to keep both versions.
             Err(error) if error.kind() == io::ErrorKind::AlreadyExists => at_ms += 1,
@@ -77,12 +77,8 @@ fn back_up(path: &Path) -> Result<(), CertsError> {
     }
 }
 
-fn file_name(path: &Path) -> String {
-    path.file_name().unwrap_or_default().to_string_lossy().into_owned()
-}
-
 fn write_new(path: &Path, text: &str, mode: u32) -> io::Result<()> {
-    let mut file = File::options().write(true).create_new(true).mode(mode).open(path)?;
+    let mut file = platform::fs::options_with_mode(mode).write(true).create_new(true).open(path)?;
     file.write_all(text.as_bytes())?;
     file.sync_all()
 }
