@@ -13,7 +13,7 @@ use crate::rules::rubrics::marking;
 use crate::rules::settle::Cause;
 use crate::rules::typed_score::{Meaning, TypedScore};
 use crate::rules::{anonymity, audit, counts, earlier_attempts, minimum, settle, usage, waiver};
-use crate::store::phrases::Value;
+use crate::store::phrases::{Value, audit_messages};
 use crate::store::prelude::*;
 use crate::store::{limits, validate};
 
@@ -224,7 +224,7 @@ pub(crate) fn enter_typed(
     Ok(record)
 }
 
-/// Describes a saved grade for the audit trail.
+/// Describes a change to a student's grade for the audit trail.
 pub(crate) struct Report<'a> {
     pub(crate) student: &'a v1::PersonRef,
     pub(crate) action: &'a str,
@@ -241,22 +241,44 @@ impl Report<'_> {
         before: Option<&GradeRecord>,
         after: &GradeRecord,
     ) -> Result<()> {
-        let entry = audit::Entry {
-            course_id: course.id(),
-            action: self.action,
-            subject: &format!("{}/{} {}", course.slug, assignment.slug, self.student.username),
-            before: &before.map_or_default(grade::describe),
-            after: &grade::describe(after),
-            reason: self.reason,
-        };
-        anonymity::write_audit(tx, assignment, self.student.user_id(), entry)?;
-
-        // A student must not learn that an unposted grade exists, so notify only the staff.
-        let student_id = self.student.user_id.clone();
-        let audience = if after.posted { Audience::UserAndStaff(student_id) } else { Audience::StaffOf(student_id) };
-        tx.event(EventKind::Grade, course.id(), &assignment.assignment_id, audience);
+        self.audit(tx, course, assignment, &before.map_or_default(grade::describe), &grade::describe(after))?;
+        emit_event(tx, assignment, self.student.user_id(), after.posted);
         Ok(())
     }
+
+    /// Writes the audit entry and emits the event for a grade that was removed.
+    pub(crate) fn write_removal(
+        &self,
+        tx: &mut Tx<'_, '_>,
+        course: &CourseRecord,
+        assignment: &AssignmentRecord,
+        before: &GradeRecord,
+    ) -> Result<()> {
+        self.audit(tx, course, assignment, &grade::describe(before), &audit_messages::no_grade())?;
+        emit_event(tx, assignment, self.student.user_id(), before.posted);
+        Ok(())
+    }
+
+    /// Writes only the audit entry.
+    pub(crate) fn audit(
+        &self,
+        tx: &mut Tx<'_, '_>,
+        course: &CourseRecord,
+        assignment: &AssignmentRecord,
+        before: &dyn Value,
+        after: &dyn Value,
+    ) -> Result<()> {
+        let Self { student, action, reason } = *self;
+        let subject = format!("{}/{} {}", course.slug, assignment.slug, student.username);
+        let entry = audit::Entry { course_id: course.id(), action, subject: &subject, before, after, reason };
+        Ok(anonymity::write_audit(tx, assignment, student.user_id(), entry)?)
+    }
+}
+
+/// Emits a grade event. A student must not learn that an unposted grade exists.
+pub(crate) fn emit_event(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &UserId, to_student: bool) {
+    let audience = if to_student { Audience::UserAndStaff(user_id.into()) } else { Audience::StaffOf(user_id.into()) };
+    tx.event(EventKind::Grade, assignment.course_id(), &assignment.assignment_id, audience);
 }
 
 /// Builds the record to store for a new grade, without its late deduction.

@@ -8,8 +8,8 @@ use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, MarkRecord, Mar
 use crate::access::context::Tx;
 use crate::records::{grade, marking, rubric};
 use crate::rules::checks::scores::{self, Work};
+use crate::rules::grading::Report;
 use crate::rules::rubrics::{half_scored, score};
-use crate::rules::{anonymity, audit};
 use crate::store::prelude::*;
 
 /// Stores `points_by_criterion` as the checker's rubric scores. Clears the checker's scores for all other criteria.
@@ -41,7 +41,8 @@ pub(crate) fn fill(tx: &mut Tx<'_, '_>, work: &Work<'_>, points_by_criterion: &B
     let is_graded = update_grade(tx, work, &rubric, &old_marking, &mut marking, before.as_ref())?;
 
     if marking.marks != old_marking.marks {
-        write_audit(tx, work, &old_marking, &marking)?;
+        let report = Report { student: &work.student, action: "grade.mark", reason: &work.reason };
+        report.audit(tx, work.course, assignment, &format_marks(&old_marking), &format_marks(&marking))?;
     }
     if marking != old_marking {
         score::put(tx, stored.as_ref(), &marking)?;
@@ -100,7 +101,7 @@ fn update_grade(
 /// Takes back a total, because the tests no longer score every criterion. A person's feedback moves to the marking.
 fn take_total(tx: &mut Tx<'_, '_>, work: &Work<'_>, marking: &mut MarkingRecord, before: &GradeRecord) -> Result<()> {
     if grade::is_machine_graded(before) {
-        return scores::withdraw(tx, work);
+        return scores::withdraw(tx, work, before);
     }
 
     if half_scored::take_total(tx, work.course, work.assignment, before, work.cause.may_lower(), &work.reason)? {
@@ -214,18 +215,6 @@ fn is_by_checker(mark: &MarkRecord) -> bool {
 
 fn is_checker_score(mark: &MarkRecord) -> bool {
     is_by_checker(mark) && !mark.cleared
-}
-
-fn write_audit(tx: &mut Tx<'_, '_>, work: &Work<'_>, before: &MarkingRecord, after: &MarkingRecord) -> Result<()> {
-    let entry = audit::Entry {
-        course_id: work.course.id(),
-        action: "grade.mark",
-        subject: &format!("{}/{} {}", work.course.slug, work.assignment.slug, work.student.username),
-        before: &format_marks(before),
-        after: &format_marks(after),
-        reason: &work.reason,
-    };
-    Ok(anonymity::write_audit(tx, work.assignment, work.student.user_id(), entry)?)
 }
 
 /// Formats the checker's rubric scores for the audit trail, such as `tests 3; hidden 1.5`.

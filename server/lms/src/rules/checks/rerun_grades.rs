@@ -110,7 +110,8 @@ fn remove_other_attempts_score(
 
     let student = lookup::person(&*tx.store, user_id)?;
     let reason = audit_messages::rerun_undone();
-    scores::withdraw(tx, &Work { course, assignment, student, attempt: grade.attempt, reason, cause: Cause::Undo })
+    let work = Work { course, assignment, student, attempt: grade.attempt, reason, cause: Cause::Undo };
+    scores::withdraw(tx, &work, &grade)
 }
 
 /// Puts a saved grade in the place of `current`.

@@ -9,16 +9,16 @@ use lectern_grading::{points, test_names};
 use lectern_proto::internal::v1::{
     AssignmentRecord, CheckRecord, CheckerVersionRecord, CourseRecord, GradeRecord, Words,
 };
-use lectern_proto::v1::{CheckScores, CheckState, EventKind, PersonRef, TestResult, TotalSource};
+use lectern_proto::v1::{CheckScores, CheckState, PersonRef, TestResult, TotalSource};
 
-use crate::access::context::{Audience, Tx};
+use crate::access::context::Tx;
 use crate::records::assignment::points_possible;
 use crate::records::checks::{check, checker, of_attempt, total};
 use crate::records::{effective_attempt, grade, marking, rubric};
 use crate::rules::checks::marks;
-use crate::rules::grading::{self, NewGrade};
+use crate::rules::grading::{self, NewGrade, Report};
 use crate::rules::settle::Cause;
-use crate::rules::{anonymity, audit, counts, minimum, settle, usage};
+use crate::rules::{counts, minimum, settle, usage};
 use crate::store::lookup;
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
@@ -267,7 +267,7 @@ fn set_grade(tx: &mut Tx<'_, '_>, work: &Work<'_>, score: Option<i64>, is_partia
 
     let checker_grade = before.as_ref().filter(|it| grade::is_by_checker(it) && it.attempt == work.attempt);
     let Some(score) = score else {
-        return if checker_grade.is_some() { withdraw(tx, work) } else { Ok(()) };
+        return checker_grade.map_or(Ok(()), |grade| withdraw(tx, work, grade));
     };
     if checker_grade.is_some_and(|own| own.raw_score == Some(score)) {
         return Ok(());
@@ -300,30 +300,14 @@ pub(super) fn comment(before: Option<&GradeRecord>) -> Option<&String> {
 }
 
 /// Removes the grade that the checker gave.
-pub(crate) fn withdraw(tx: &mut Tx<'_, '_>, work: &Work<'_>) -> Result<()> {
+pub(crate) fn withdraw(tx: &mut Tx<'_, '_>, work: &Work<'_>, before: &GradeRecord) -> Result<()> {
     let Work { course, assignment, student, reason, .. } = work;
-    let before = grade::grade(&*tx.store, assignment.id(), student.user_id())?;
-    let entry = audit::Entry {
-        course_id: course.id(),
-        action: "grade.check",
-        subject: &format!("{}/{} {}", course.slug, assignment.slug, student.username),
-        before: &before.as_ref().map_or_default(grade::describe),
-        after: &audit_messages::no_grade(),
-        reason,
-    };
-
-    if !settle::remove_grade(tx, assignment, student.user_id(), before.as_ref(), work.cause)? {
-        return settle::work_changed(tx, assignment, student.user_id(), Cause::Rules);
+    if settle::remove_grade(tx, assignment, student.user_id(), Some(before), work.cause)? {
+        Report { student, action: "grade.check", reason }.write_removal(tx, course, assignment, before)?;
+        if let Some(comment) = comment(Some(before)) {
+            usage::free_text(tx, course.id(), None, comment.len())?;
+        }
     }
 
-    anonymity::write_audit(tx, assignment, student.user_id(), entry)?;
-    if let Some(comment) = comment(before.as_ref()) {
-        usage::free_text(tx, course.id(), None, comment.len())?;
-    }
-
-    let was_posted = before.as_ref().is_some_and(|before| before.posted);
-    let student_id = student.user_id.clone();
-    let audience = if was_posted { Audience::UserAndStaff(student_id) } else { Audience::StaffOf(student_id) };
-    tx.event(EventKind::Grade, course.id(), &assignment.assignment_id, audience);
     settle::work_changed(tx, assignment, student.user_id(), Cause::Rules)
 }

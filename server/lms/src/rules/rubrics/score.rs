@@ -4,15 +4,15 @@ use lectern_grading::rubric;
 use lectern_proto::internal::v1::{
     AssignmentRecord, CourseRecord, GradeRecord, MarkRecord, MarkingRecord, RubricRecord,
 };
-use lectern_proto::v1::{Criterion, EventKind, PersonRef, Scoring};
+use lectern_proto::v1::{Criterion, PersonRef, Scoring};
 
-use crate::access::context::{Audience, Tx};
+use crate::access::context::Tx;
 use crate::records::origin::Origin;
 use crate::records::{effective_attempt, grade};
-use crate::rules::grading::{self, NewGrade};
+use crate::rules::grading::{self, NewGrade, Report};
 use crate::rules::settle::Cause;
-use crate::rules::{anonymity, audit, counts, settle, usage};
-use crate::store::phrases::{Value, audit_messages};
+use crate::rules::{counts, settle, usage};
+use crate::store::phrases::Value;
 use crate::store::prelude::*;
 
 /// Returns the mark for a criterion, or `None` if it is unscored or was cleared.
@@ -129,27 +129,14 @@ pub(crate) fn save_grade(
 
 /// Removes a grade whose rubric scores no longer give a total. The caller moves its feedback to the marking.
 pub(crate) fn remove_grade(tx: &mut Tx<'_, '_>, details: &GradeDetails<'_>, before: &GradeRecord) -> Result<()> {
-    let GradeDetails { course, assignment, student, .. } = *details;
+    let GradeDetails { course, assignment, student, action, reason, .. } = *details;
     let user_id = before.user_id();
     if !settle::remove_grade(tx, assignment, user_id, Some(before), details.cause)? {
         return Ok(());
     }
 
     usage::free_text(tx, course.id(), None, before.feedback.len())?;
-
-    let entry = audit::Entry {
-        course_id: course.id(),
-        action: details.action,
-        subject: &format!("{}/{} {}", course.slug, assignment.slug, student.username),
-        before: &grade::describe(before),
-        after: &audit_messages::no_grade(),
-        reason: details.reason,
-    };
-    anonymity::write_audit(tx, assignment, user_id, entry)?;
-
-    let audience =
-        if before.posted { Audience::UserAndStaff(user_id.into()) } else { Audience::StaffOf(user_id.into()) };
-    tx.event(EventKind::Grade, course.id(), &assignment.assignment_id, audience);
+    Report { student, action, reason }.write_removal(tx, course, assignment, before)?;
     settle::grade_removed(tx, assignment, user_id)
 }
 

@@ -14,15 +14,15 @@ use crate::records::gradebook_rows::Cell;
 use crate::records::origin::Origin;
 use crate::records::quizzes::quiz;
 use crate::records::{effective_attempt, grade};
+use crate::rules::grading::{Report, emit_event};
 use crate::rules::settle::Cause;
 use crate::rules::settle::facts::Facts;
 use crate::rules::settle::kept::Keeper;
 use crate::rules::settle::student::Student;
 use crate::rules::{
-    anonymity, audit, checks, counts, deadline_sweep, grade_review, gradebook_cells, missing, resubmissions,
-    stored_files, usage,
+    checks, counts, deadline_sweep, grade_review, gradebook_cells, missing, resubmissions, stored_files, usage,
 };
-use crate::store::phrases::{Value, audit_messages};
+use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::tables::Table;
@@ -224,8 +224,10 @@ impl<'a> Writer<'_, 'a> {
             let after = effective_attempt::of(&*tx.store, assignment.id(), user_id)?;
             let after = effective_attempt::describe_lateness(&after);
             if before != after {
-                let change = AuditedChange { action: "submission.ease", before: &before, after: &after };
-                write_audit(tx, self.course, assignment, user_id, change, &audit_messages::by_the_current_due_date())?;
+                let student = lookup::person(&*tx.store, user_id)?;
+                let reason = audit_messages::by_the_current_due_date();
+                let report = Report { student: &student, action: "submission.ease", reason: &reason };
+                report.audit(tx, self.course, assignment, &before, &after)?;
             }
         }
 
@@ -511,7 +513,7 @@ pub(crate) fn backdate_freezes(tx: &mut Tx<'_, '_>) -> StoreResult<()> {
 }
 
 /// Audits a grade that the rules have changed, frozen or unfrozen, and notifies watchers.
-pub(super) fn report_grade(
+fn report_grade(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
@@ -545,33 +547,8 @@ pub(super) fn report_grade(
 
     let before = &before.map_or_else(audit_messages::no_grade, grade::describe);
     let after = &after.map_or_else(audit_messages::no_grade, grade::describe);
-    write_audit(tx, course, assignment, grade.user_id(), AuditedChange { action, before, after }, &reason)?;
+    let student = lookup::person(&*tx.store, grade.user_id())?;
+    Report { student: &student, action, reason: &reason }.audit(tx, course, assignment, before, after)?;
     emit_event(tx, assignment, grade.user_id(), grade.posted && new != old);
     Ok(())
-}
-
-#[derive(Clone, Copy)]
-struct AuditedChange<'a> {
-    action: &'a str,
-    before: &'a dyn Value,
-    after: &'a dyn Value,
-}
-
-fn write_audit(
-    tx: &mut Tx<'_, '_>,
-    course: &CourseRecord,
-    assignment: &AssignmentRecord,
-    user_id: &UserId,
-    AuditedChange { action, before, after }: AuditedChange<'_>,
-    reason: &dyn Value,
-) -> StoreResult<()> {
-    let subject = format!("{}/{} {}", course.slug, assignment.slug, lookup::person(&*tx.store, user_id)?.username);
-    let entry = audit::Entry { course_id: course.id(), action, subject: &subject, before, after, reason };
-    anonymity::write_audit(tx, assignment, user_id, entry)
-}
-
-/// Emits a grade event. A student must not learn that an unposted grade exists.
-fn emit_event(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &UserId, to_student: bool) {
-    let audience = if to_student { Audience::UserAndStaff(user_id.into()) } else { Audience::StaffOf(user_id.into()) };
-    tx.event(EventKind::Grade, assignment.course_id(), &assignment.assignment_id, audience);
 }
