@@ -20,7 +20,7 @@
 //! produce the same state on every node.
 //!
 //! The caller must pass only a student's unaided answers to checked items (see [`Answer`]). With fewer than
-//! [`MIN_ANSWERS`] answers in a topic, the result is [`Mastery::NotEnoughData`].
+//! [`MIN_ANSWERS`] answers in a topic, there is no estimate.
 //!
 //! See `tutor/README.md` for the model's accuracy and how it was measured.
 
@@ -39,5 +39,5 @@ pub use fixed::Fixed;
 pub use gaussian::Belief;
 pub use model::{Answer, Practised, UpdateScope, observe, predict};
 pub use parameters::MIN_ANSWERS;
-pub use state::{Item, Learner, Mastery, Skill, Topic, mastery};
+pub use state::{Item, Learner, Skill, Topic, mastery};
 pub use style::{Style, is_beginning, is_secure, style};

@@ -92,31 +92,14 @@ impl Item {
     }
 }
 
-/// A student's mastery of a topic.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Mastery {
-    /// There are too few answers for an estimate.
-    NotEnoughData {
-        /// The number of answers.
-        answers: u32,
-    },
-    /// There are enough answers for an estimate.
-    Known {
-        /// The probability of correctly answering a question of average difficulty.
-        p: Fixed,
-        /// The number of answers that the estimate is based on.
-        answers: u32,
-    },
-}
-
-/// Estimates a student's mastery of a topic.
-pub fn mastery(learner: &Learner, skill: &Skill, topic: &Topic) -> Mastery {
-    let answers = skill.answers;
-    if answers < p::MIN_ANSWERS {
-        return Mastery::NotEnoughData { answers };
+/// Estimates a student's mastery of a topic: the probability of correctly answering a question of average difficulty.
+/// Returns `None` if there are too few answers for an estimate.
+pub fn mastery(learner: &Learner, skill: &Skill, topic: &Topic) -> Option<Fixed> {
+    if skill.answers < p::MIN_ANSWERS {
+        return None;
     }
     // Predict for an average question, which is exactly as hard as its topic.
     let item = Item { difficulty: Belief::prior(0.0), discrimination: Belief::prior(0.0), answers: 0 };
     let terms = Terms::new(learner, &[(skill, topic)], &item);
-    Mastery::Known { p: Fixed::from_f64(sigmoid(p::SHARPNESS * moderated(terms.logit, terms.variance))), answers }
+    Some(Fixed::from_f64(sigmoid(p::SHARPNESS * moderated(terms.logit, terms.variance))))
 }

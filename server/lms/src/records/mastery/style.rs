@@ -1,8 +1,5 @@
 //! Chooses a style of explanation that suits a student's mastery.
 
-use super::fixed::Fixed;
-use super::state::Mastery;
-
 /// A student whose mastery is below this value (in millionths) gets a worked example, because guiding questions
 /// wouldn't help yet.
 const WORKED_BELOW: i64 = 400_000;
@@ -30,12 +27,11 @@ pub fn is_beginning(millionths: i64) -> bool {
     millionths < WORKED_BELOW
 }
 
-/// Returns the style of explanation for a mastery level. Defaults to hints if there isn't enough data.
-pub fn style(mastery: Mastery) -> Style {
+/// Returns the style of explanation for a mastery in millionths. Defaults to hints if there isn't enough data.
+pub fn style(mastery: Option<i64>) -> Style {
     match mastery {
-        Mastery::NotEnoughData { .. } => Style::Hints,
-        Mastery::Known { p, .. } if p < Fixed::from_millionths(WORKED_BELOW) => Style::WorkedExample,
-        Mastery::Known { p, .. } if p <= Fixed::from_millionths(QUESTIONS_ABOVE) => Style::Hints,
-        Mastery::Known { .. } => Style::Questions,
+        Some(millionths) if is_beginning(millionths) => Style::WorkedExample,
+        Some(millionths) if is_secure(millionths) => Style::Questions,
+        _ => Style::Hints,
     }
 }

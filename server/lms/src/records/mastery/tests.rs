@@ -146,18 +146,18 @@ fn mastery_needs_five_answers() {
     for n in 0..4 {
         course.answer((0, 0, true, None), UpdateScope::All);
         let estimate = mastery(&course.learners[0], &course.skills[0][0], &course.topics[0]);
-        assert_eq!(estimate, Mastery::NotEnoughData { answers: n + 1 });
-        assert_eq!(style(estimate), Style::Hints);
+        assert_eq!((estimate, course.skills[0][0].answers), (None, n + 1));
     }
     course.answer((0, 0, true, None), UpdateScope::All);
-    let estimate = mastery(&course.learners[0], &course.skills[0][0], &course.topics[0]);
-    let Mastery::Known { p, answers: 5 } = estimate else { panic!("{estimate:?}") };
+    assert_eq!(course.skills[0][0].answers, 5);
+    let p = mastery(&course.learners[0], &course.skills[0][0], &course.topics[0]).unwrap();
     assert!(p.percent() > 75, "{p:?}");
 }
 
 #[test]
 fn style_depends_on_mastery() {
-    let known = |millionths| style(Mastery::Known { p: Fixed::from_millionths(millionths), answers: 9 });
+    let known = |millionths| style(Some(millionths));
+    assert_eq!(style(None), Style::Hints);
     assert_eq!(known(399_999), Style::WorkedExample);
     assert_eq!([known(400_000), known(750_000)], [Style::Hints, Style::Hints]);
     assert_eq!(known(750_001), Style::Questions);

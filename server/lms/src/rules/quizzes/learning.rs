@@ -9,7 +9,7 @@ use lectern_proto::v1::{ItemContent, ItemKind};
 
 use crate::access::context::Tx;
 use crate::records::coursework::push_result;
-use crate::records::mastery::{self, Answer, Fixed, Learner, Mastery, Practised, Style, UpdateScope};
+use crate::records::mastery::{self, Answer, Fixed, Learner, Practised, Style, UpdateScope};
 use crate::records::quizzes::{bank, beliefs};
 use crate::store::prelude::*;
 
@@ -42,7 +42,6 @@ impl CountedAnswer {
 }
 
 /// A student's skill in a topic, together with the course-wide record of that topic.
-#[derive(Default)]
 struct TopicState {
     skill: SkillRecord,
     topic: TopicRecord,
@@ -106,11 +105,8 @@ fn observe(
     answer: &CountedAnswer,
     now_ms: i64,
 ) {
-    let item_topics = |topic_states: &BTreeMap<String, TopicState>| -> Vec<(mastery::Skill, mastery::Topic)> {
-        let states = answer.topics.iter().filter_map(|name| topic_states.get(name));
-        states.map(|state| (beliefs::skill(&state.skill), beliefs::topic(&state.topic))).collect()
-    };
-    let mut estimates = item_topics(topic_states);
+    let states = answer.topics.iter().filter_map(|name| topic_states.get(name));
+    let mut estimates: Vec<_> = states.map(|it| (beliefs::skill(&it.skill), beliefs::topic(&it.topic))).collect();
     let mut practised: Vec<Practised<'_>> =
         estimates.iter_mut().map(|(skill, topic)| Practised { skill, topic }).collect();
     let observed = Answer { right: answer.right, options: answer.options };
@@ -122,10 +118,7 @@ fn observe(
         state.skill.answered_at_ms = now_ms;
         state.topic.answers = state.topic.answers.saturating_add(1);
         state.topic.right = state.topic.right.saturating_add(u32::from(answer.right));
-        let new_mastery = match mastery::mastery(learner, skill, topic) {
-            Mastery::Known { p, .. } => Some(p.millionths()),
-            Mastery::NotEnoughData { .. } => None,
-        };
+        let new_mastery = mastery::mastery(learner, skill, topic).map(Fixed::millionths);
         adjust_topic_stats(&mut state.topic, state.skill.mastery, -1);
         adjust_topic_stats(&mut state.topic, new_mastery, 1);
         state.skill.mastery = new_mastery;
@@ -137,19 +130,11 @@ pub(crate) fn adjust_topic_stats(topic: &mut TopicRecord, mastery: Option<i64>, 
     let Some(mastery) = mastery else { return };
     topic.students = topic.students.saturating_add_signed(delta);
     topic.mastery_sum += i64::from(delta) * mastery;
-    match style(Some(mastery)) {
+    match mastery::style(Some(mastery)) {
         Style::WorkedExample => topic.struggling = topic.struggling.saturating_add_signed(delta),
         Style::Questions => topic.secure = topic.secure.saturating_add_signed(delta),
         Style::Hints => {}
     }
-}
-
-/// Returns the explanation style that suits a student's mastery.
-///
-/// `mastery` is in millionths, or `None` if the student has given too few answers.
-pub(crate) fn style(mastery: Option<i64>) -> Style {
-    let known = |p| Mastery::Known { p: Fixed::from_millionths(p), answers: mastery::MIN_ANSWERS };
-    mastery::style(mastery.map_or(Mastery::NotEnoughData { answers: 0 }, known))
 }
 
 /// Converts a mastery from millionths to a whole percentage.
