@@ -152,8 +152,7 @@ fn check_extensions(settings: &AssignmentSettings) -> Result<Vec<String>> {
             extensions.push(normalized);
         }
     }
-    let files = accepts_type(settings, SubmissionType::Files) || accepts_type(settings, SubmissionType::Directory);
-    if !extensions.is_empty() && !files {
+    if !extensions.is_empty() && !takes_folders(settings) {
         return refuse(because::extensions_without_files());
     }
     Ok(extensions)

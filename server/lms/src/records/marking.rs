@@ -159,7 +159,7 @@ fn mark_to_proto(store: &dyn Store, criterion: &Criterion, mark: &MarkRecord) ->
         by_hand: mark.by_hand,
         comment: mark.comment.clone(),
         // Marks from the checker have no grader.
-        grader: (!mark.grader_user_id.is_empty()).then(|| lookup::person(store, mark.grader_user_id())).transpose()?,
+        grader: lookup::optional_person(store, mark.grader_user_id())?,
         marked_at_ms: mark.marked_at_ms,
         revision: mark.revision,
         cleared: mark.cleared,

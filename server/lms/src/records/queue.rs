@@ -7,6 +7,7 @@ use prost::Message;
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
+use crate::access::enrollment;
 use crate::records::{anonymous, assignment, submission, team};
 use crate::store::hex::to_hex;
 use crate::store::paging::{self, PAGE_BYTES, PageRequest};
@@ -24,14 +25,11 @@ pub(crate) fn of_assignment(
     }
     paging::collect(view.store, tables::NeedsGrading, assignment.id(), Order::Ascending, page, |key, _| {
         let (_, user_id) = tables::NeedsGrading.parts(key);
-        let enrollment = view.store.get(tables::Enrollments, (access.course.id(), user_id))?;
-        match enrollment {
-            Some(enrollment) if team::is_represented_by_teammate(view, access, assignment, enrollment.user_id())? => {
-                Ok(None)
-            }
-            Some(enrollment) => submission::summary(view, access, assignment, &enrollment),
-            None => Ok(None),
+        let Some(student) = enrollment::find(view.store, access.course.id(), user_id)? else { return Ok(None) };
+        if team::is_represented_by_teammate(view, access, assignment, user_id)? {
+            return Ok(None);
         }
+        submission::summary(view, access, assignment, &student)
     })
 }
 

@@ -178,7 +178,7 @@ pub(crate) fn resolve_user_for_assignment(
     user: &str,
 ) -> Result<UserIdBuf> {
     if access.is_staff()
-        && let Some(user_id) = anonymous::resolve_username(view.store, assignment, user)?
+        && let Some(user_id) = lookup::anonymous_user(view.store, assignment.id(), user)?
         && access.oversees(view.store, &user_id)?
     {
         return Ok(user_id);

@@ -27,12 +27,11 @@ pub(crate) fn to_proto(
     assignment: &AssignmentRecord,
     record: TimeRequestRecord,
 ) -> StoreResult<v1::TimeRequest> {
-    let decider = Some(&record.decided_by_user_id).filter(|id| !id.is_empty());
     Ok(v1::TimeRequest {
         course_slug: course.slug.clone(),
         assignment_slug: assignment.slug.clone(),
         student: Some(lookup::person(store, record.user_id())?),
-        decided_by: decider.map(|id| lookup::person(store, UserId::new(id))).transpose()?,
+        decided_by: lookup::optional_person(store, record.decided_by_user_id())?,
         state: record.state,
         requested_at_ms: record.requested_at_ms,
         seconds: record.seconds,

@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lectern_proto::internal::v1::{AssignmentCountsRecord, AssignmentRecord, GradeRecord};
 
 use crate::access::context::Tx;
-use crate::access::enrollment;
+use crate::records::former_students::is_former;
 use crate::records::gradebook_rows::{self, Row};
 use crate::records::{assignment, assignment_counts};
 use crate::rules::gradebook_cells;
@@ -53,13 +53,8 @@ pub(crate) fn update_grading_queue(
 ) -> StoreResult<bool> {
     let course_id = assignment.course_id();
     // The submitter must be enrolled, but their teammates may have left the course.
-    let is_queued = needs && (user_id == tx.actor.user_id() || is_graded_student(&*tx.store, course_id, user_id)?);
+    let is_queued = needs && (user_id == tx.actor.user_id() || !is_former(&*tx.store, course_id, user_id)?);
     set_queued(tx, assignment.id(), user_id, is_queued)
-}
-
-/// Returns true if the user is a student who is enrolled in the course or has completed it.
-fn is_graded_student(store: &dyn Store, course_id: &CourseId, user_id: &UserId) -> StoreResult<bool> {
-    Ok(enrollment::find(store, course_id, user_id)?.as_ref().is_some_and(enrollment::is_graded_student))
 }
 
 /// Adds a student's work to the grading queue, or removes it. Returns true if the queue changed.
@@ -94,7 +89,7 @@ pub(crate) fn sync_grading_queue(
     // Keyed by assignment number.
     let mut waiting: BTreeMap<u32, Vec<(&UserId, bool)>> = BTreeMap::new();
     for user_id in students {
-        let is_enrolled = is_graded_student(&*tx.store, course_id, user_id)?;
+        let is_enrolled = !is_former(&*tx.store, course_id, user_id)?;
         let row = Row::read(&*tx.store, course_id, user_id)?;
         for (number, _) in row.cells().filter(|(_, cell)| cell.needs_grading) {
             waiting.entry(number).or_default().push((user_id, is_enrolled));

@@ -10,7 +10,6 @@ use crate::records::effective_attempt::{self, EffectiveAttempt};
 use crate::rules::settle::Cause;
 use crate::rules::{checks, counts, settle};
 use crate::store::prelude::*;
-use crate::store::tables::Key;
 
 /// Checks whether the counted attempt has a posted grade that the `new` attempt must not replace. If so, the graded
 /// attempt keeps counting and is returned. Otherwise returns `None`.
@@ -77,7 +76,10 @@ pub(crate) fn decide_for_new_attempt(
         return Counted { because: effective_attempt::default_reason(counted).into(), ..before.counted };
     }
 
-    clear_counted(tx, key, before);
+    // Without a record, the latest attempt counts.
+    if effective_attempt::is_stored(before) {
+        tx.delete(tables::Counted, key);
+    }
     Counted { attempt: new.attempt, because: CountsBecause::Latest.into(), ..Counted::default() }
 }
 
@@ -87,14 +89,6 @@ fn keeps_counting(counted: &SubmissionRecord, chosen_at_ms: Option<i64>, new: &S
     match chosen_at_ms {
         Some(chosen_at_ms) => new.late || new.submitted_at_ms < chosen_at_ms,
         None => effective_attempt::rank(counted) > effective_attempt::rank(new),
-    }
-}
-
-/// Deletes the record of which attempt counts, if `before` has such a record. Without a record, the latest attempt
-/// counts.
-pub(crate) fn clear_counted(tx: &mut Tx<'_, '_>, key: Key<'_, tables::Counted>, before: &EffectiveAttempt) {
-    if effective_attempt::is_stored(before) {
-        tx.delete(tables::Counted, key);
     }
 }
 

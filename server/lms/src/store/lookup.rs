@@ -48,6 +48,8 @@ pub fn user(store: &dyn Store, name_or_id: &str) -> Result<Option<UserRecord>, S
 pub(crate) const ANONYMOUS_PREFIX: &str = "anon~";
 
 /// Returns the id of the student who has the given anonymous number, such as `anon~4821`, in an assignment.
+///
+/// This still works after the names are revealed, so that a grader's open screen keeps working.
 pub(crate) fn anonymous_user(
     store: &dyn Store,
     assignment_id: &AssignmentId,

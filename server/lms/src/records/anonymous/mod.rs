@@ -76,16 +76,6 @@ pub(crate) fn number(store: &dyn Store, assignment_id: &AssignmentId, user_id: &
     Ok(bytes.and_then(|bytes| Some(u32::from_be_bytes(bytes.try_into().ok()?))))
 }
 
-/// Resolves an anonymous username to a user id. This still works after the names are revealed, so that a grader's open
-/// screen keeps working.
-pub(crate) fn resolve_username(
-    store: &dyn Store,
-    assignment: &AssignmentRecord,
-    name: &str,
-) -> StoreResult<Option<UserIdBuf>> {
-    lookup::anonymous_user(store, assignment.id(), name)
-}
-
 pub(crate) fn is_anonymous_username(name: &str) -> bool {
     name.starts_with(PREFIX)
 }
@@ -116,7 +106,7 @@ pub(crate) fn student_by_name(
     assignment: &AssignmentRecord,
     name: &str,
 ) -> Result<PersonRef> {
-    match resolve_username(view.store, assignment, name)? {
+    match lookup::anonymous_user(view.store, assignment.id(), name)? {
         Some(user_id) if access.sees_user(view.store, &user_id)? => student_by_id(view, access, assignment, &user_id),
         // The message only contains the anonymous username, so it doesn't identify the student.
         Some(_) => refuse(because::not_in_your_sections(&name)),
@@ -491,18 +481,11 @@ pub(crate) fn submissions(
         if needs_grading && !view.store.contains(tables::NeedsGrading, (assignment.id(), user_id))? {
             return Ok(None);
         }
-        let key = (access.course.id(), user_id);
-        let enrollment = view.store.get(tables::Enrollments, key)?;
-        match enrollment {
-            Some(enrollment)
-                if needs_grading
-                    && team::is_represented_by_teammate(view, access, assignment, enrollment.user_id())? =>
-            {
-                Ok(None)
-            }
-            Some(enrollment) => submission::summary(view, access, assignment, &enrollment),
-            None => Ok(None),
+        let Some(student) = enrollment::find(view.store, access.course.id(), user_id)? else { return Ok(None) };
+        if needs_grading && team::is_represented_by_teammate(view, access, assignment, user_id)? {
+            return Ok(None);
         }
+        submission::summary(view, access, assignment, &student)
     })
 }
 

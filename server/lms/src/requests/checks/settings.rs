@@ -221,7 +221,7 @@ fn save_settings(
     };
     tx.put(tables::CheckerVersions, (assignment_id, version), &record);
     if approved_bundle != 0 {
-        bundle::hold_approved(tx, assignment_id, approved_bundle)?;
+        bundle::hold(tx, assignment_id, approved_bundle)?;
     }
     approval::set(tx, assignment_id, (record.bundle, &image), approved)?;
     if !has_same_files {

@@ -9,26 +9,23 @@ use crate::rules::checks::trials;
 use crate::rules::stored_files;
 use crate::store::prelude::*;
 
-/// Takes a reference to the bundle that a new check needs.
-pub(crate) fn hold(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResult<()> {
-    let mut bundle = bundle_of(tx, check)?;
+/// Takes a reference to the files uploaded with a checker version. A new check needs them, and so do runners to prepare
+/// the bundles that inherit their approval.
+pub(crate) fn hold(tx: &mut Tx<'_, '_>, assignment_id: &AssignmentId, version: u32) -> StoreResult<()> {
+    let mut bundle = checker::version(&*tx.store, assignment_id, version)?;
     bundle.open += 1;
-    put(tx, check.assignment_id(), &bundle);
+    put(tx, assignment_id, &bundle);
     Ok(())
 }
 
 /// Drops a check's reference to its bundle, and deletes the files if they are now unused.
 pub(crate) fn release(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResult<()> {
-    let mut bundle = bundle_of(tx, check)?;
+    // A later version can reuse an earlier version's files.
+    let version = checker::version(&*tx.store, check.assignment_id(), check.version)?;
+    let mut bundle = checker::version(&*tx.store, check.assignment_id(), version.bundle)?;
     bundle.open = bundle.open.saturating_sub(1);
     put(tx, check.assignment_id(), &bundle);
     delete_unused(tx, check.assignment_id(), bundle.version)
-}
-
-/// Returns the checker version that owns the check's files. A later version can reuse an earlier version's files.
-fn bundle_of(tx: &Tx<'_, '_>, check: &CheckRecord) -> StoreResult<CheckerVersionRecord> {
-    let version = checker::version(&*tx.store, check.assignment_id(), check.version)?;
-    checker::version(&*tx.store, check.assignment_id(), version.bundle)
 }
 
 fn put(tx: &mut Tx<'_, '_>, assignment_id: &AssignmentId, version: &CheckerVersionRecord) {
@@ -48,14 +45,6 @@ pub(crate) fn delete_unused(tx: &mut Tx<'_, '_>, assignment_id: &AssignmentId, v
     }
     put(tx, assignment_id, &bundle);
     release_approved(tx, assignment_id, version)
-}
-
-/// Takes a reference to an approved bundle. Runners need its files to prepare the bundles that inherit its approval.
-pub(crate) fn hold_approved(tx: &mut Tx<'_, '_>, assignment_id: &AssignmentId, version: u32) -> StoreResult<()> {
-    let mut bundle = checker::version(&*tx.store, assignment_id, version)?;
-    bundle.open += 1;
-    put(tx, assignment_id, &bundle);
-    Ok(())
 }
 
 /// If this bundle inherited its approval from an earlier bundle, drops the reference to that earlier bundle.

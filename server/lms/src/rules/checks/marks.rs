@@ -129,15 +129,15 @@ fn save_total(
         None => marking.feedback.clone(),
     };
     let grader_user_id = match rubric_grade {
-        Some(grade) if !grade.grader_user_id.is_empty() => grade.grader_user_id(),
-        _ => last_grader(marking),
+        Some(grade) if !grade.grader_user_id.is_empty() => grade.grader_user_id.clone(),
+        _ => score::last_grader(marking),
     };
 
     let details = score::GradeDetails {
         course: work.course,
         assignment: work.assignment,
         student: &work.student,
-        grader_user_id,
+        grader_user_id: UserId::new(&grader_user_id),
         adjusted_by_user_id: UserId::EMPTY,
         action: "grade.check",
         reason: &work.reason,
@@ -149,13 +149,6 @@ fn save_total(
         marking.feedback.clear();
     }
     Ok(())
-}
-
-/// Returns the person who last scored a criterion, or an empty id if only the checker has.
-fn last_grader(marking: &MarkingRecord) -> &UserId {
-    let manual_marks = marking.marks.iter().filter(|mark| !is_by_checker(mark));
-    let Some(last) = manual_marks.max_by_key(|mark| mark.marked_at_ms) else { return UserId::EMPTY };
-    last.grader_user_id()
 }
 
 /// Updates the checker's rubric scores after the rubric has changed. They are shares of each criterion's points.

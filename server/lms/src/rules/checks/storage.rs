@@ -74,7 +74,7 @@ pub(super) fn link(
         since_ms: tx.now_ms(),
         ..CheckRecord::default()
     };
-    bundle::hold(tx, &check)?;
+    bundle::hold(tx, check.assignment_id(), version.bundle)?;
     put(tx, None, &check);
     Ok(check)
 }
@@ -85,10 +85,9 @@ pub(crate) fn change_checker(
     assignment_id: &AssignmentId,
     update: impl FnOnce(&mut CheckerRecord),
 ) -> StoreResult<()> {
-    let key = assignment_id;
-    if let Some(mut checker) = tx.store.get(tables::Checkers, key)? {
+    if let Some(mut checker) = tx.store.get(tables::Checkers, assignment_id)? {
         update(&mut checker);
-        tx.put(tables::Checkers, key, &checker);
+        tx.put(tables::Checkers, assignment_id, &checker);
     }
     Ok(())
 }

@@ -33,10 +33,9 @@ pub(crate) struct Rescored {
 
 /// Runs a scheduled batch and returns the number of markings read. Does nothing if the rubric has changed again.
 pub(crate) fn run(tx: &mut Tx<'_, '_>, job: &ScheduledRescore) -> Result<usize> {
-    let course = tx.store.get(tables::Courses, job.course_id())?;
-    let assignment = tx.store.get(tables::Assignments, (job.course_id(), job.assignment_id()))?;
-    let Some(course) = course else { return Ok(0) };
-    let Some(assignment) = assignment else { return Ok(0) };
+    let Some(course) = tx.store.get(tables::Courses, job.course_id())? else { return Ok(0) };
+    let key = (job.course_id(), job.assignment_id());
+    let Some(assignment) = tx.store.get(tables::Assignments, key)? else { return Ok(0) };
 
     let rubric = rubric::record(&*tx.store, &assignment)?;
     if rubric.revision != job.revision {

@@ -34,7 +34,7 @@ impl Reader<'_> {
             }
 
             if let [assignment] = &plan.assignments[..]
-                && let Some(user_id) = anonymous::resolve_username(self.view.store, assignment, cell)?
+                && let Some(user_id) = lookup::anonymous_user(self.view.store, assignment.id(), cell)?
             {
                 found = Some((user_id, cell));
                 break;
