@@ -13,43 +13,17 @@ use lectern_frontend::features::messages::notification;
 use lectern_frontend::session::args::GlobalArgs;
 use lectern_tui_kit::guide::{GuideCommand, WithHelp as _};
 use lectern_tui_kit::settings::TuiArgs;
-use quiz::QuizCommand;
 
-use crate::admin::accounts::args::AccountCommand;
-use crate::admin::audit::args::AuditCommand;
-use crate::admin::receipts::args::ReceiptCommand;
-use crate::admin::terms::args::TermCommand;
-use crate::assignments::assignment::args::AssignmentCommand;
-use crate::assignments::attendance::args::AttendanceCommand;
-use crate::autograding::args::CheckerCommand;
-use crate::courses::course::args::CourseCommand;
-use crate::courses::materials::args::MaterialCommand;
-use crate::courses::materials::module_args::ModuleCommand;
-use crate::deadlines::extensions::args::ExtensionCommand;
-use crate::deadlines::late_rules::args::{AllowanceCommand, LateCommand};
-use crate::deadlines::late_work::args::LateWorkCommand;
-use crate::deadlines::outages::args::OutageCommand;
-use crate::grading::comments::args::CommentCommand;
-use crate::grading::graders::args::GraderCommand;
-use crate::grading::offline::args::FeedbackCommand;
-use crate::grading::regrades::args::RegradeCommand;
-use crate::grading::rubrics::args::RubricCommand;
-use crate::grading::similar::args::SimilarCommand;
-use crate::grading::submissions::args::SubmissionCommand;
-use crate::messages::announcements::args::AnnouncementCommand;
-use crate::messages::help_queue::args::QueueCommand;
-use crate::messages::threads::args::ThreadCommand;
-use crate::moodle::args::SyncCommand;
-use crate::people::join_codes::args::JoinCodeCommand;
-use crate::people::roster::args::RosterCommand;
-use crate::people::sections::args::SectionCommand;
-use crate::people::teams::args::TeamCommand;
-use crate::quizzes::bank::args::ItemCommand;
-use crate::quizzes::mastery::args::MasteryCommand;
-use crate::results::formulas::args::{AdmissionCommand, ColumnCommand, ResultCommand};
-use crate::results::gradebook::args::GradebookCommand;
-use crate::results::groups::args::GroupCommand;
-use crate::results::policy::args::PolicyCommand;
+use crate::admin::{accounts, audit, receipts, terms};
+use crate::assignments::{assignment, attendance};
+use crate::courses::{course, materials};
+use crate::deadlines::{extensions, late_rules, late_work, outages};
+use crate::grading::{comments, graders, offline, regrades, rubrics, similar, submissions};
+use crate::messages::{announcements, help_queue, threads};
+use crate::people::{join_codes, roster, sections, teams};
+use crate::quizzes::{bank, mastery};
+use crate::results::{formulas, gradebook, groups, policy};
+use crate::{autograding, moodle};
 
 /// Lectern for instructors, teaching assistants and administrators. Without a subcommand it opens full screen.
 #[derive(Parser, Debug)]
@@ -94,127 +68,127 @@ pub enum Command {
     Notification(notification::NotificationCommand),
     /// Create, import, suspend and erase accounts.
     #[command(subcommand)]
-    Account(AccountCommand),
+    Account(accounts::args::AccountCommand),
     /// Manage the machines that serve students over ssh.
     #[command(subcommand)]
     Gate(lectern_frontend::features::account::ssh::GateCommand),
     /// Create, publish, copy and export courses, or apply a folder.
     #[command(subcommand)]
-    Course(CourseCommand),
+    Course(course::args::CourseCommand),
     /// Enrol people, and change their roles and sections.
     #[command(subcommand)]
-    Roster(RosterCommand),
+    Roster(roster::args::RosterCommand),
     /// Divide a course into sections, such as lab groups.
     #[command(subcommand)]
-    Section(SectionCommand),
+    Section(sections::args::SectionCommand),
     /// Create codes that students use to join a course.
     #[command(subcommand)]
-    JoinCode(JoinCodeCommand),
+    JoinCode(join_codes::args::JoinCodeCommand),
     /// Form teams of students who submit together.
     #[command(subcommand)]
-    Team(TeamCommand),
+    Team(teams::args::TeamCommand),
     /// Create academic terms, and set their dates.
     #[command(subcommand)]
-    Term(TermCommand),
+    Term(terms::args::TermCommand),
     /// Order the materials by week or topic.
     #[command(subcommand)]
-    Module(ModuleCommand),
+    Module(materials::module_args::ModuleCommand),
     /// Upload lecture notes, readings and other files.
     #[command(subcommand)]
-    Material(MaterialCommand),
+    Material(materials::args::MaterialCommand),
     /// Create assignments, and edit their tasks and dates.
     #[command(subcommand)]
-    Assignment(AssignmentCommand),
+    Assignment(assignment::args::AssignmentCommand),
     /// Set up the autograder and see its results.
     #[command(subcommand, name = "test", alias = "checker")]
-    Checker(CheckerCommand),
+    Checker(autograding::args::CheckerCommand),
     /// Write and import questions for quizzes and practice.
     #[command(subcommand, name = "question", alias = "item")]
-    Item(ItemCommand),
+    Item(bank::args::ItemCommand),
     /// See how well students know each topic.
     #[command(subcommand)]
-    Mastery(MasteryCommand),
+    Mastery(mastery::args::MasteryCommand),
     /// Create quizzes and exams, watch them, and regrade questions.
     #[command(subcommand)]
-    Quiz(QuizCommand),
+    Quiz(quiz::QuizCommand),
     /// Take attendance, and check off labs.
     #[command(subcommand)]
-    Attendance(AttendanceCommand),
+    Attendance(attendance::args::AttendanceCommand),
     /// List, read, compare and download students' work.
     #[command(subcommand)]
-    Submission(SubmissionCommand),
+    Submission(submissions::args::SubmissionCommand),
     /// Check for plagiarism with JPlag.
     #[command(subcommand)]
-    Similar(SimilarCommand),
+    Similar(similar::args::SimilarCommand),
     /// Verify the signed receipt of a submission.
     #[command(subcommand)]
-    Receipt(ReceiptCommand),
+    Receipt(receipts::args::ReceiptCommand),
     /// List, set, import, curve and post grades.
     #[command(subcommand)]
     Grade(grade::GradeCommand),
     /// Create and edit grading rubrics.
     #[command(subcommand)]
-    Rubric(RubricCommand),
+    Rubric(rubrics::args::RubricCommand),
     /// Assign graders and track their progress.
     #[command(subcommand)]
-    Grader(GraderCommand),
+    Grader(graders::args::GraderCommand),
     /// Comment on lines of students' work, and reuse comments.
     #[command(subcommand)]
-    Comment(CommentCommand),
+    Comment(comments::args::CommentCommand),
     /// Upload scores, comments and files for many students at once.
     #[command(subcommand)]
-    Feedback(FeedbackCommand),
+    Feedback(offline::args::FeedbackCommand),
     /// Show all grades, and export them for the registrar.
     #[command(subcommand)]
-    Gradebook(GradebookCommand),
+    Gradebook(gradebook::args::GradebookCommand),
     /// Get the roster from Moodle, and send it posted grades.
     #[command(subcommand)]
-    Sync(SyncCommand),
+    Sync(moodle::args::SyncCommand),
     /// Weight groups of assignments, and drop the lowest scores.
     #[command(subcommand)]
-    Group(GroupCommand),
+    Group(groups::args::GroupCommand),
     /// Choose the letter grades and other rules of a course.
     #[command(subcommand)]
-    Policy(PolicyCommand),
+    Policy(policy::args::PolicyCommand),
     /// Calculate columns, such as the better of two exams.
     #[command(subcommand)]
-    Column(ColumnCommand),
+    Column(formulas::args::ColumnCommand),
     /// Decide the course grade with conditions, such as a pass mark.
     #[command(subcommand)]
-    Result(ResultCommand),
+    Result(formulas::args::ResultCommand),
     /// See who meets the prerequisite of an assignment.
     #[command(subcommand)]
-    Admission(AdmissionCommand),
+    Admission(formulas::args::AdmissionCommand),
     /// Set late penalties and other late rules.
     #[command(subcommand)]
-    Late(LateCommand),
+    Late(late_rules::args::LateCommand),
     /// Give students late days, retakes and other allowances.
     #[command(subcommand)]
-    Allowance(AllowanceCommand),
+    Allowance(late_rules::args::AllowanceCommand),
     /// Give extensions or extra attempts, or excuse work.
     #[command(subcommand, name = "extend", alias = "override")]
-    Extension(ExtensionCommand),
+    Extension(extensions::args::ExtensionCommand),
     /// Extend deadlines after a server outage.
     #[command(subcommand)]
-    Outage(OutageCommand),
+    Outage(outages::args::OutageCommand),
     /// Grant or decline work that was sent after closing.
     #[command(subcommand, name = "late-work", alias = "extension")]
-    LateWork(LateWorkCommand),
+    LateWork(late_work::args::LateWorkCommand),
     /// Grant or decline regrade requests.
     #[command(subcommand)]
-    Regrade(RegradeCommand),
+    Regrade(regrades::args::RegradeCommand),
     /// Answer students' questions, and review the tutor's answers.
     #[command(subcommand)]
-    Thread(ThreadCommand),
+    Thread(threads::args::ThreadCommand),
     /// Hold office hours with a help queue.
     #[command(subcommand)]
-    Queue(QueueCommand),
+    Queue(help_queue::args::QueueCommand),
     /// Post announcements to a course or a section.
     #[command(subcommand)]
-    Announcement(AnnouncementCommand),
+    Announcement(announcements::args::AnnouncementCommand),
     /// See who changed what, when and why.
     #[command(subcommand)]
-    Audit(AuditCommand),
+    Audit(audit::args::AuditCommand),
     /// Print changes as they happen, until interrupted.
     Watch(WatchArgs),
 }
