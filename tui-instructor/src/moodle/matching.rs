@@ -7,6 +7,8 @@ use lectern_frontend::lti::Member;
 use lectern_proto::likeness::{self, Likeness};
 use lectern_proto::v1;
 
+use crate::people::roster::{has_page, username_of};
+
 const PRIVACY_WARNING: &str = "Moodle shares no email addresses, so people are matched only by their ID number. On the \
                                tool's edit page, under Privacy, choose Always for the name and the email.";
 
@@ -29,8 +31,8 @@ impl<'a> Matching<'a> {
     pub fn new(members: &'a [Member], people: &'a [v1::Enrollment]) -> Self {
         let by_id = Index::new(people, |person| vec![&*person.sis_user_id]);
         // Whoever joined from a list without usernames has their address as their username.
-        let by_email = Index::new(people, |person| vec![&*person.email, username(person)]);
-        let name = |position: &usize| username(&people[*position]);
+        let by_email = Index::new(people, |person| vec![&*person.email, username_of(person)]);
+        let name = |position: &usize| username_of(&people[*position]);
 
         let mut matching = Self::default();
         let mut claims: BTreeMap<usize, Vec<&Member>> = BTreeMap::new();
@@ -51,12 +53,12 @@ impl<'a> Matching<'a> {
         for (position, person) in people.iter().enumerate() {
             match claims.get(&position).map(Vec::as_slice) {
                 Some([member]) if is_somebody_else(member, person) => {
-                    let reason = format!("{} here has their ID number, but another name", username(person));
+                    let reason = format!("{} here has their ID number, but another name", username_of(person));
                     matching.conflicts.push((*member, reason));
                 }
                 Some([member]) => matching.pairs.push((*member, person)),
                 Some(several) => {
-                    let reason = format!("{} people in Moodle match {} here", several.len(), username(person));
+                    let reason = format!("{} people in Moodle match {} here", several.len(), username_of(person));
                     matching.conflicts.extend(several.iter().map(|member| (*member, reason.clone())));
                 }
                 None if in_doubt.contains(&position) => {}
@@ -70,7 +72,7 @@ impl<'a> Matching<'a> {
 
     /// Returns the learners who get grades here. A student who has withdrawn gets none.
     pub fn students(&self) -> impl Iterator<Item = (&'a Member, &'a v1::Enrollment)> {
-        self.pairs.iter().copied().filter(|(member, person)| member.is_learner() && is_graded(person))
+        self.pairs.iter().copied().filter(|(member, person)| member.is_learner() && has_page(person))
     }
 }
 
@@ -128,17 +130,8 @@ impl Index {
     }
 }
 
-pub fn username(person: &v1::Enrollment) -> &str {
-    person.person.as_ref().map_or("", |person| &person.username)
-}
-
 pub fn is_student(person: &v1::Enrollment) -> bool {
     person.r#type() == v1::EnrollmentType::Student
-}
-
-/// Returns true if the person has a row in the gradebook.
-pub fn is_graded(person: &v1::Enrollment) -> bool {
-    crate::people::roster::has_page(person)
 }
 
 /// Names a member by whatever Moodle has shared.
@@ -173,7 +166,7 @@ mod tests {
         let people: Vec<_> = here.iter().enumerate().map(person).collect();
 
         let matching = Matching::new(&members, &people);
-        let pairs = matching.pairs.iter().map(|(member, person)| format!("{}={}", member.user_id, username(person)));
+        let pairs = matching.pairs.iter().map(|(member, person)| format!("{}={}", member.user_id, username_of(person)));
         (pairs.collect(), matching.conflicts.len())
     }
 

@@ -9,19 +9,17 @@ use lectern_frontend::lti::Member;
 use lectern_frontend::session::{Change, Error, Query, Result, Session};
 use lectern_frontend::text;
 use lectern_proto::v1::{self, EnrollmentState, EventKind, ImportAction};
-use lectern_tables::sis::{Enrollment, Note, People, Person, Role};
+use lectern_tables::sis::{Enrollment, Note, People, Person};
 
-use super::matching::{self, Matching, is_called, is_student, username};
+use super::matching::{self, Matching, is_called, is_student};
 use super::{failed, link, list_names};
 use crate::app::Cx;
-use crate::people::roster::{latecomers, registrar};
-use crate::rule_change::ImportArgs;
+use crate::people::roster::import::ImportRosters;
+use crate::people::roster::registrar::{FIRST_LINE, student_row};
+use crate::people::roster::{has_page, latecomers, username_of};
 use crate::ui::import::{Import, Preview, report};
 use crate::ui::import_rows::{counts, with_notes};
 use crate::ui::records::Roster;
-
-/// The line of the first row in an imported table.
-const FIRST_LINE: u64 = 2;
 
 /// What a sync of the roster would do.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -137,7 +135,7 @@ impl CompareRoster {
         removed: &[v1::Enrollment],
         notes: &mut Vec<Note>,
     ) -> Vec<&'a Member> {
-        let usernames: HashSet<&str> = people.iter().map(username).collect();
+        let usernames: HashSet<&str> = people.iter().map(username_of).collect();
 
         let mut newcomers = Vec::new();
         let mut still_removed = Vec::new();
@@ -148,7 +146,7 @@ impl CompareRoster {
             }
 
             if let Some(person) = removed.iter().find(|person| may_be(member, person)) {
-                still_removed.push(username(person));
+                still_removed.push(username_of(person));
             } else if member.email.is_empty() {
                 notes.push(left_out(member, "Moodle shares no email address for this person"));
             } else if usernames.contains(&*login) {
@@ -173,7 +171,7 @@ impl CompareRoster {
         let is_current = |person: &&v1::Enrollment| {
             is_student(person) && matches!(person.state(), EnrollmentState::Active | EnrollmentState::Invited)
         };
-        let missing: Vec<&str> = matching.only_here.iter().copied().filter(is_current).map(username).collect();
+        let missing: Vec<&str> = matching.only_here.iter().copied().filter(is_current).map(username_of).collect();
         // Whoever was left out may be one of the missing students.
         let is_certain = matching.students().next().is_some() && !notes.iter().any(|note| note.left_out);
         if missing.is_empty() || (self.remove_missing && is_certain) {
@@ -196,15 +194,8 @@ impl CompareRoster {
         let leaving = leavers.iter().map(|login| ("", *login, "deleted"));
 
         let rows = (FIRST_LINE..).zip(joining.chain(leaving)).map(|(line, (user_id, login, status))| Enrollment {
-            line,
-            course_id: String::new(),
             user_id: user_id.to_owned(),
-            login: login.to_owned(),
-            role: Some(Role::Student),
-            section_id: String::new(),
-            section_name: String::new(),
-            status,
-            limited: String::new(),
+            ..student_row(line, login, status)
         });
         let rows: Vec<Enrollment> = rows.collect();
 
@@ -226,8 +217,8 @@ fn notes_about_known_people(matching: &Matching<'_>) -> Vec<Note> {
     let privacy = matching.privacy_warning.map(|warning| note(warning.into()));
     let conflicts = matching.conflicts.iter().map(|(member, reason)| left_out(member, reason));
 
-    let others = matching.pairs.iter().filter(|(member, person)| member.is_learner() && !matching::is_graded(person));
-    let others: Vec<&str> = others.map(|(_, person)| username(person)).collect();
+    let others = matching.pairs.iter().filter(|(member, person)| member.is_learner() && !has_page(person));
+    let others: Vec<&str> = others.map(|(_, person)| username_of(person)).collect();
     let others = (!others.is_empty()).then(|| {
         let learners = text::count(others.len(), "learner keeps", "learners keep");
         note(format!("{learners} another role or an inactive enrolment here: {}", list_names(&others)))
@@ -246,7 +237,7 @@ fn left_out(member: &Member, reason: &str) -> Note {
 /// Returns true if the two share an id, an address or a username, by which an import could take them for one person.
 fn may_be(member: &Member, person: &v1::Enrollment) -> bool {
     let has_same_id = !member.student_id.is_empty() && member.student_id.eq_ignore_ascii_case(&person.sis_user_id);
-    has_same_id || is_called(member, &person.email) || is_called(member, username(person))
+    has_same_id || is_called(member, &person.email) || is_called(member, username_of(person))
 }
 
 fn login(member: &Member) -> String {
@@ -280,11 +271,8 @@ impl Query for CompareRoster {
 impl Change for Enrol {
     type Output = v1::ImportRosterResponse;
 
-    async fn apply(mut self, session: &Session) -> Result<Self::Output> {
-        if !registrar::review(&mut self.requests, ImportArgs::default(), session).await? {
-            return Ok(v1::ImportRosterResponse::default());
-        }
-        Ok(self.outcome(registrar::import(self.requests.clone(), session).await?))
+    async fn apply(self, session: &Session) -> Result<Self::Output> {
+        Ok(self.outcome(ImportRosters(self.requests.clone()).apply(session).await?))
     }
 }
 

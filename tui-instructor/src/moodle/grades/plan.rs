@@ -8,7 +8,8 @@ use lectern_proto::v1;
 
 use super::snapshot::Snapshot;
 use crate::moodle::list_names;
-use crate::moodle::matching::{self, Matching, is_graded, is_student, username};
+use crate::moodle::matching::{self, Matching, is_student};
+use crate::people::roster::{has_page, username_of};
 
 /// The length of a column's name in Moodle's database.
 const MAX_LABEL_CHARS: usize = 255;
@@ -82,8 +83,9 @@ impl ColumnPlan {
 
 impl Plan {
     pub(super) fn new(title: String, matching: &Matching<'_>) -> Self {
-        let ids = matching.students().map(|(member, person)| (username(person).to_owned(), member.user_id.clone()));
-        let known = matching.pairs.iter().map(|(member, person)| (member.user_id.clone(), username(person).to_owned()));
+        let ids = matching.students().map(|(member, person)| (username_of(person).to_owned(), member.user_id.clone()));
+        let known =
+            matching.pairs.iter().map(|(member, person)| (member.user_id.clone(), username_of(person).to_owned()));
         let others = matching.only_in_moodle.iter().map(|member| (member.user_id.clone(), matching::describe(member)));
         Self {
             title,
@@ -259,14 +261,14 @@ fn notes_about_people(matching: &Matching<'_>) -> Vec<String> {
     }
 
     let teachers_there = matching.pairs.iter().filter(|(member, _)| !member.is_learner()).map(|(_, person)| *person);
-    let absent = matching.only_here.iter().copied().chain(teachers_there).filter(|person| is_graded(person));
-    let absent: Vec<&str> = absent.map(username).collect();
+    let absent = matching.only_here.iter().copied().chain(teachers_there).filter(|person| has_page(person));
+    let absent: Vec<&str> = absent.map(username_of).collect();
     if !absent.is_empty() {
         let students = text::count(absent.len(), "student isn't enrolled", "students aren't enrolled");
         notes.push(format!("{students} in Moodle, so their scores stay here: {}.", list_names(&absent)));
     }
 
-    let withdrawn = matching.pairs.iter().filter(|(_, person)| is_student(person) && !is_graded(person));
+    let withdrawn = matching.pairs.iter().filter(|(_, person)| is_student(person) && !has_page(person));
     let others = matching.only_in_moodle.iter().copied().chain(withdrawn.map(|(member, _)| *member));
     let others: Vec<String> = others.map(matching::describe).collect();
     if !others.is_empty() {

@@ -197,23 +197,46 @@ mod tests {
         assert_eq!(roster.enrollments.iter().map(|row| &*row.login).collect::<Vec<_>>(), ["ada", "none@example.org"]);
     }
 
-    /// A new student would otherwise become a teaching assistant, and one who has left would stay.
-    #[test]
-    fn id_is_not_taken_for_a_username() {
-        let member = |username: &str, id: &str, kind: EnrollmentType| v1::Enrollment {
+    fn enrolled(username: &str, sis_id: &str, kind: EnrollmentType) -> v1::Enrollment {
+        v1::Enrollment {
             person: Some(v1::PersonRef { username: username.into(), ..Default::default() }),
-            sis_user_id: id.into(),
+            sis_user_id: sis_id.into(),
             r#type: kind.into(),
             state: EnrollmentState::Active.into(),
             ..Default::default()
-        };
-        let members = [member("21", "11", EnrollmentType::Ta), member("22", "12", EnrollmentType::Student)];
-        let file = File { name: "class.csv".into(), bytes: "user_id,login_id\n21,31\n22,32\n,11\n".into() };
+        }
+    }
+
+    /// Returns the role that each row of `list` gets, and the students whom it leaves out.
+    fn roles_and_missing(list: &str, members: &[v1::Enrollment]) -> (Vec<Role>, Vec<String>) {
+        let file = File { name: "class.csv".into(), bytes: list.into() };
         let mut rows = read_roster(&[file], &[], Timestamp::UNIX_EPOCH).unwrap().enrollments;
 
-        fill_missing_roles(&mut rows, &members);
+        fill_missing_roles(&mut rows, members);
+        (rows.iter().map(|row| row.role.unwrap()).collect(), missing_students(members, &rows))
+    }
 
-        assert_eq!(rows.iter().map(|row| row.role).collect::<Vec<_>>(), [Some(Role::Student); 3]);
-        assert_eq!(missing_students(&members, &rows), ["22"]);
+    #[test]
+    fn keeps_roles_and_finds_missing_students() {
+        let members = [
+            enrolled("ines", "i1", EnrollmentType::Instructor),
+            enrolled("ada", "S1", EnrollmentType::Student),
+            enrolled("bob", "", EnrollmentType::Student),
+        ];
+        let list = "Student ID,Email\ni1,ines@example.org\ns1,\ns9,eve@example.org\n";
+
+        let (roles, missing) = roles_and_missing(list, &members);
+        assert_eq!(roles, [Role::Teacher, Role::Student, Role::Student]);
+        assert_eq!(missing, ["bob"]);
+    }
+
+    /// A new student would otherwise become a teaching assistant, and one who has left would stay.
+    #[test]
+    fn id_is_not_taken_for_a_username() {
+        let members = [enrolled("21", "11", EnrollmentType::Ta), enrolled("22", "12", EnrollmentType::Student)];
+
+        let (roles, missing) = roles_and_missing("user_id,login_id\n21,31\n22,32\n,11\n", &members);
+        assert_eq!(roles, [Role::Student; 3]);
+        assert_eq!(missing, ["22"]);
     }
 }

@@ -3,7 +3,7 @@
 pub mod args;
 pub mod command;
 pub mod form;
-mod import;
+pub mod import;
 pub mod keys;
 mod known_accounts;
 pub mod latecomers;
@@ -34,6 +34,10 @@ pub fn section_of(enrollment: &v1::Enrollment) -> String {
 
 fn own_sections(enrollment: &v1::Enrollment) -> String {
     [&enrollment.section].into_iter().chain(&enrollment.more_sections).cloned().collect::<Vec<_>>().join(", ")
+}
+
+pub fn username_of(member: &v1::Enrollment) -> &str {
+    member.person.as_ref().map_or("", |person| &person.username)
 }
 
 /// Returns true if the person is a student with a row in the gradebook.

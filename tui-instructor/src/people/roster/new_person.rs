@@ -4,11 +4,9 @@ use lectern_frontend::session::{Change, Error, Query as _, Result, Session};
 use lectern_proto::v1::{self, EnrollmentState, EnrollmentType};
 use lectern_tables::sis::{Enrollment, People, Person, Role};
 
-use super::{Roster, known_accounts, update};
+use super::registrar::{FIRST_LINE, student_row};
+use super::{Roster, known_accounts, update, username_of};
 use crate::ui::import_rows::is_refused;
-
-/// The line of a CSV file's first row, below the header.
-const FIRST_LINE: u64 = 2;
 
 /// Creates an account and enrols it.
 #[derive(Clone, Debug, PartialEq)]
@@ -171,23 +169,13 @@ impl AddNewPerson {
             _ => Role::Student,
         };
         let row = |(line, section): (u64, &String)| Enrollment {
-            line,
-            course_id: String::new(),
-            user_id: String::new(),
-            login: self.enroll.user.clone(),
             role: Some(role),
             section_id: section.clone(),
-            section_name: String::new(),
-            status: "active",
-            limited: String::new(),
+            ..student_row(line, &self.enroll.user, "active")
         };
 
         let sections = std::iter::once(&self.enroll.section).chain(&self.enroll.more_sections);
         let rows: Vec<Enrollment> = (FIRST_LINE..).zip(sections).map(row).collect();
         lectern_tables::sis::Roster::enrollments_csv(&rows)
     }
-}
-
-fn username_of(member: &v1::Enrollment) -> &str {
-    member.person.as_ref().map_or("", |person| &person.username)
 }

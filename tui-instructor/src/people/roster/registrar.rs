@@ -24,6 +24,8 @@ use crate::ui::import_rows::{
     bad_file, bad_row, bad_rows, display_name, is_refused, read_file, refused_row, require_all,
 };
 
+/// The line of a CSV file's first row, below the header.
+pub const FIRST_LINE: u64 = 2;
 /// The advice added to the error when an import fails partway.
 const RESUME_ADVICE: &str = "import again to continue: what was imported is kept";
 /// The maximum number of courses to name in the note about skipped rows.
@@ -99,20 +101,13 @@ pub async fn review(rosters: &mut [ImportRosterRequest], consent: ImportArgs, se
 pub async fn plan(options: &RosterImportOptions, session: &Session) -> Result<RosterImportPlan> {
     let others = options.extra_files.iter().map(|path| read_file(path)).collect::<Result<Vec<_>>>()?;
     let main = [read_file(&options.enrollments)?];
-    let roster = read_roster_with_sections(&main, &others, &options.sections, Timestamp::now()).map_err(bad_file)?;
+    let mut roster =
+        read_roster_with_sections(&main, &others, &options.sections, Timestamp::now()).map_err(bad_file)?;
     if roster.enrollments.is_empty() && !roster.notes.iter().any(|note| note.left_out) {
         let problem = "contains no people, only the names of columns".into();
         return Err(bad_file(FileError { file: display_name(&options.enrollments), problem }));
     }
-    plan_roster(roster, options, session).await
-}
 
-/// Previews the import of a roster that has been read. The files in `options` only name it in messages.
-pub async fn plan_roster(
-    mut roster: Roster,
-    options: &RosterImportOptions,
-    session: &Session,
-) -> Result<RosterImportPlan> {
     let courses = if options.course.is_empty() {
         session.list(v1::ListCoursesRequest { all: true, ..Default::default() }).await?
     } else {
@@ -449,7 +444,7 @@ async fn build_request(
         notes.push(Note { file: display_name(&options.enrollments), message, ..Note::default() });
     } else if options.remove_missing {
         let last = roster.enrollments.last().map_or(1, |row| row.line);
-        rows.extend((last + 1..).zip(&missing).map(|(line, username)| removal_row(line, username)));
+        rows.extend((last + 1..).zip(&missing).map(|(line, username)| student_row(line, username, "deleted")));
     } else if let (false, false) = (missing.is_empty(), options.course.is_empty()) {
         let students = text::count(missing.len(), "student", "students");
         let message = format!(
@@ -479,8 +474,8 @@ async fn build_request(
     Ok((request, students))
 }
 
-/// Builds a row that removes a student from the course.
-fn removal_row(line: u64, username: &str) -> Enrollment {
+/// Builds a student's row that has neither an id nor a section.
+pub fn student_row(line: u64, username: &str, status: &'static str) -> Enrollment {
     Enrollment {
         line,
         course_id: String::new(),
@@ -489,7 +484,7 @@ fn removal_row(line: u64, username: &str) -> Enrollment {
         role: Some(Role::Student),
         section_id: String::new(),
         section_name: String::new(),
-        status: "deleted",
+        status,
         limited: String::new(),
     }
 }
@@ -503,8 +498,6 @@ fn newcomers(slug: &str, students: &BTreeSet<u64>, response: &ImportRosterRespon
 
 #[cfg(test)]
 mod tests {
-    use lectern_proto::v1::{EnrollmentState, EnrollmentType};
-
     use super::*;
 
     #[test]
@@ -534,6 +527,10 @@ mod tests {
         let file = |name: &str, text: &str| File { name: name.into(), bytes: text.into() };
         let others = if courses.is_empty() { Vec::new() } else { vec![file("courses.csv", courses)] };
         read_roster(&[file("enrollments.csv", enrollments)], &others, Timestamp::UNIX_EPOCH).unwrap()
+    }
+
+    fn row(line: u64, subject: &str, action: ImportAction) -> v1::ImportRow {
+        v1::ImportRow { line, subject: subject.into(), action: action.into(), ..v1::ImportRow::default() }
     }
 
     fn lines<'a>(found: &BTreeMap<&'a str, Vec<&Enrollment>>) -> Vec<(&'a str, Vec<u64>)> {
@@ -577,38 +574,9 @@ mod tests {
         assert_eq!(list.enrollments.iter().map(Enrollment::identifier).collect::<Vec<_>>(), ["ada@x.org", "s2"]);
     }
 
-    #[test]
-    fn keeps_roles_and_finds_missing_students() {
-        let member = |username: &str, sis_id: &str, kind: EnrollmentType| v1::Enrollment {
-            person: Some(v1::PersonRef { username: username.into(), ..v1::PersonRef::default() }),
-            sis_user_id: sis_id.into(),
-            r#type: kind.into(),
-            state: EnrollmentState::Active.into(),
-            ..v1::Enrollment::default()
-        };
-        let members = [
-            member("ines", "i1", EnrollmentType::Instructor),
-            member("ada", "S1", EnrollmentType::Student),
-            member("bob", "", EnrollmentType::Student),
-        ];
-        let mut rows = roster("Student ID,Email\ni1,ines@example.org\ns1,\ns9,eve@example.org\n", "").enrollments;
-        fill_missing_roles(&mut rows, &members);
-        assert_eq!(
-            rows.iter().map(|row| row.role).collect::<Vec<_>>(),
-            [Role::Teacher, Role::Student, Role::Student].map(Some)
-        );
-        assert_eq!(missing_students(&members, &rows), ["bob"]);
-    }
-
     /// Account rows, rejected rows and generated removals don't count as enrolments.
     #[test]
     fn only_accepted_rows_for_the_course_count_as_enrollments() {
-        let row = |line, subject: &str, action: ImportAction| v1::ImportRow {
-            line,
-            subject: subject.into(),
-            action: action.into(),
-            ..v1::ImportRow::default()
-        };
         let is_usable = |row: &v1::ImportRow| is_enrollment(row, "cs101", 9);
         assert!(is_usable(&row(2, "ada cs101", ImportAction::Unchanged)));
         assert!(!is_usable(&row(2, "ada", ImportAction::Create)));
@@ -636,14 +604,8 @@ mod tests {
     /// The preview and the real import must report the same totals.
     #[test]
     fn user_in_two_courses_is_invited_once() {
-        let row = |subject: &str, action: ImportAction| v1::ImportRow {
-            line: 2,
-            subject: subject.into(),
-            action: action.into(),
-            ..v1::ImportRow::default()
-        };
         let response = |course: &str, account: ImportAction| ImportRosterResponse {
-            rows: vec![row("bob", account), row(&format!("bob {course}"), ImportAction::Create)],
+            rows: vec![row(2, "bob", account), row(2, &format!("bob {course}"), ImportAction::Create)],
             invited: u32::from(account == ImportAction::Create),
             enrolled: 1,
             unchanged: 0,
@@ -671,8 +633,7 @@ mod tests {
     #[test]
     fn totals_include_removals() {
         use ImportAction::{Create, Delete, Update};
-        let row = |action: ImportAction| v1::ImportRow { action: action.into(), ..v1::ImportRow::default() };
-        let rows = [Create, Create, Update, Delete, Delete].map(row).into();
+        let rows = [Create, Create, Update, Delete, Delete].map(|action| row(2, "", action)).into();
         let response = ImportRosterResponse { rows, invited: 1, enrolled: 1, unchanged: 0 };
         assert_eq!(totals(&response)[3..], [("removed", 2), ("deactivated", 1)]);
     }
