@@ -141,20 +141,16 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Instructor>) {
         Effect::SaveDrafts { username, hw, before, drafts } => {
             marking::effects::save_drafts(&username, hw, before, drafts, session).await
         }
-        Effect::Pause => {
-            tokio::time::sleep(PAUSE_DURATION).await;
-            Message::Paused
-        }
-        Effect::Cooldown => {
-            tokio::time::sleep(COOLDOWN_DURATION).await;
-            Message::Paused
-        }
-        Effect::Poll => {
-            tokio::time::sleep(POLL_INTERVAL).await;
-            Message::Paused
-        }
+        Effect::Pause => wait(PAUSE_DURATION).await,
+        Effect::Cooldown => wait(COOLDOWN_DURATION).await,
+        Effect::Poll => wait(POLL_INTERVAL).await,
         Effect::Follow => return env.follower.follow(session, reply).await,
         Effect::Shared(effect) => return shared::perform(session, effect, reply).await,
     };
     reply.send(message).await;
+}
+
+async fn wait(duration: Duration) -> Message {
+    tokio::time::sleep(duration).await;
+    Message::Paused
 }

@@ -89,13 +89,10 @@ pub fn load(cx: &mut Cx<'_>) {
 
 /// Returns an assignment's task, for the menu's preview.
 pub fn preview(model: &Model, place: &Place) -> Option<String> {
-    Some(assignment_of(place, model)?.settings.as_ref()?.description.clone())
-}
-
-/// Returns the assignment that a place stands for.
-fn assignment_of<'m>(place: &Place, model: &'m Model) -> Option<&'m v1::Assignment> {
     let (course, slug) = place.split();
-    model.cache.assignments.get(course)?.iter().find(|it| place.kind == ASSIGNMENT && it.slug == slug)
+    let assignments = model.cache.assignments.get(course)?;
+    let assignment = assignments.iter().find(|it| place.kind == ASSIGNMENT && it.slug == slug)?;
+    Some(assignment.settings.as_ref()?.description.clone())
 }
 
 fn assignment_place(course: &str, assignment: &v1::Assignment) -> Place {

@@ -7,9 +7,9 @@ use lectern_proto::v1;
 use lectern_tui_kit::widgets::table;
 use serde_json::json;
 
+use super::Terms;
 use super::args::{TermCommand, TermDates};
 use super::columns::columns;
-use super::{Terms, delete};
 use crate::ui::dates;
 
 pub async fn run(command: TermCommand, session: &Session) -> Result<()> {
@@ -32,7 +32,7 @@ pub async fn run(command: TermCommand, session: &Session) -> Result<()> {
             show(&session.call(request).await?.term.unwrap_or_default(), session)
         }
         TermCommand::Delete { term } => {
-            session.call(delete(&term)).await?;
+            session.call(v1::DeleteTermRequest { term: term.clone() }).await?;
             session.show(json!({"deleted": term}), || format!("Deleted term {}.", text::clean(&term)))
         }
         TermCommand::List => {

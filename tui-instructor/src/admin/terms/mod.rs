@@ -9,11 +9,6 @@ pub mod screen;
 pub mod tests;
 
 use lectern_frontend::session::All;
-use lectern_proto::v1::{self};
+use lectern_proto::v1;
 
 pub type Terms = All<v1::ListTermsRequest>;
-
-/// Deletes the term with this name or id.
-fn delete(term: &str) -> v1::DeleteTermRequest {
-    v1::DeleteTermRequest { term: term.to_owned() }
-}

@@ -9,9 +9,9 @@ use lectern_tui_kit::widgets::form::{Field, Form};
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Table, Timing};
 
+use super::Terms;
 use super::columns::columns;
 use super::keys::TERMS_SCOPE;
-use super::{Terms, delete};
 use crate::app::{Cx, FormScreen, Instructor, Job, Rows};
 use crate::ui::keys::{ADD, DELETE, EDIT};
 
@@ -56,7 +56,8 @@ impl Listing<Instructor> for List {
                     consequence: "Its courses keep the name.".into(),
                     yes: "delete".into(),
                 };
-                cx.start(Job::save(delete(&term.term_id)).confirm(question).saying("Term deleted."));
+                let request = v1::DeleteTermRequest { term: term.term_id.clone() };
+                cx.start(Job::save(request).confirm(question).saying("Term deleted."));
             }
             _ => return false,
         }

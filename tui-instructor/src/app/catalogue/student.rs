@@ -192,7 +192,7 @@ fn give_late_days(selection: &Selection, cx: &mut Cx<'_>) {
 }
 
 fn excuse_latecomer(selection: &Selection, report: &StudentReport, cx: &mut Cx<'_>) {
-    let slugs: Vec<String> = report.missed_before_joining().iter().map(|work| work.column.slug.clone()).collect();
+    let slugs = report.missed_before_joining();
     if slugs.is_empty() {
         return refuse(NOTHING_MISSED, cx);
     }

@@ -11,6 +11,7 @@ use lectern_proto::v1;
 use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::Tone;
+use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 
@@ -45,7 +46,8 @@ pub fn edit(hw: &AssignmentRef, extension: &v1::Override, model: &Model) -> Form
                 .shown_if(|form| form.choice("kind") == "section"),
         ]);
     }
-    let defaults = assignment_settings(hw, model);
+    let cached = model.assignment(&Selection::of_assignment(hw));
+    let defaults = cached.and_then(|it| it.settings.clone()).unwrap_or_default();
     let own = extension.settings.unwrap_or_default();
     fields.extend(settings_fields(&own, &defaults, &zone));
     let name = if is_new(extension) { String::new() } else { format!(" for {}", target_label(extension)) };
@@ -174,13 +176,6 @@ fn target(extension: &v1::Override, form: &Form) -> Target {
         return Target { section: form.text("section"), ..Target::default() };
     }
     Target { user: form.text("name"), ..Target::default() }
-}
-
-/// Returns the assignment's own settings from the cache, or empty settings if the assignment isn't cached.
-fn assignment_settings(hw: &AssignmentRef, model: &Model) -> v1::AssignmentSettings {
-    let assignments = model.cache.assignments.get(&hw.course).map_or_default(Vec::as_slice);
-    let assignment = assignments.iter().find(|candidate| candidate.slug == hw.assignment);
-    assignment.and_then(|candidate| candidate.settings.clone()).unwrap_or_default()
 }
 
 fn settings_fields(settings: &v1::OverrideSettings, defaults: &v1::AssignmentSettings, zone: &TimeZone) -> [Field; 12] {

@@ -95,12 +95,7 @@ fn period_form(course: &str, zone: TimeZone) -> FormScreen {
     let course = course.to_owned();
     FormScreen::new("Period of the outage", "the period", form, move |form| {
         let date = |field| form.date(field).ok_or_else(|| FieldError { field, message: "Write a date.".into() });
-        let outage = v1::Outage {
-            started_at_ms: date("from")?,
-            ended_at_ms: date("until")?,
-            disks_full: false,
-            restored: false,
-        };
+        let outage = v1::Outage { started_at_ms: date("from")?, ended_at_ms: date("until")?, ..Default::default() };
 
         let extension =
             v1::OutageExtension { ended_at_ms: Some(outage.ended_at_ms), ..default_extension(&course, &outage) };

@@ -17,16 +17,13 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     });
 }
 
+fn outage(started_at_ms: i64, ended_at_ms: i64) -> v1::Outage {
+    v1::Outage { started_at_ms, ended_at_ms, ..Default::default() }
+}
+
 #[test]
 fn default_extension_rounds_up_to_hours() {
-    let extension_for = |seconds: i64| {
-        default_extension_seconds(&v1::Outage {
-            started_at_ms: 0,
-            ended_at_ms: seconds * 1000,
-            disks_full: false,
-            restored: false,
-        })
-    };
+    let extension_for = |seconds: i64| default_extension_seconds(&outage(0, seconds * 1000));
     assert_eq!(
         [extension_for(1), extension_for(3_600), extension_for(3_601), extension_for(i64::from(u32::MAX))],
         [HOUR, HOUR, 2 * HOUR, 28 * 24 * HOUR]
@@ -62,8 +59,8 @@ fn list_starts_on_the_suggested_outage() {
 
 #[test]
 fn brief_default_points_to_a_longer_outage() {
-    let failure = v1::Outage { started_at_ms: 0, ended_at_ms: 300_000, disks_full: false, restored: false };
-    let election = v1::Outage { started_at_ms: 900_000, ended_at_ms: 900_050, disks_full: false, restored: false };
+    let failure = outage(0, 300_000);
+    let election = outage(900_000, 900_050);
     let warning =
         |chosen, minutes| longer_outage_warning(chosen, &[election, failure], std::time::Duration::from_mins(minutes));
 
@@ -75,7 +72,7 @@ fn brief_default_points_to_a_longer_outage() {
 #[test]
 fn default_points_to_recent_full_disks() {
     let full = v1::Outage { started_at_ms: 0, ended_at_ms: 300_000, disks_full: true, restored: false };
-    let election = v1::Outage { started_at_ms: 900_000, ended_at_ms: 900_050, disks_full: false, restored: false };
+    let election = outage(900_000, 900_050);
     let warning = |minutes| full_disks_warning(&[full], &[election], std::time::Duration::from_mins(minutes));
 
     assert!(warning(30).unwrap().ends_with("--began 1970-01-01T00:00:00Z"));
@@ -88,8 +85,5 @@ fn stated_period_is_in_the_course_time_zone() {
     let zone = TimeZone::fixed(offset(1));
 
     let period = stated_period("yesterday 22:00", "today 1:00", &zone, 36 * hour_ms).unwrap();
-    assert_eq!(
-        period,
-        v1::Outage { started_at_ms: 21 * hour_ms, ended_at_ms: 24 * hour_ms, disks_full: false, restored: false }
-    );
+    assert_eq!(period, outage(21 * hour_ms, 24 * hour_ms));
 }

@@ -95,9 +95,8 @@ async fn find_missed_work(course: &CourseArg, users: &[String], session: &Sessio
     let mut excused = Excused::new();
     for row in &book.rows {
         let Some(student) = &row.student else { continue };
-        let names_student = |user: &String| names::is_named(student, user);
         let Some(member) = members.get(&student.user_id) else { continue };
-        if !users.is_empty() && !users.iter().any(names_student) {
+        if !names::is_among(student, users) {
             continue;
         }
         for (column, cell) in book.columns.iter().zip(&row.cells) {

@@ -150,8 +150,8 @@ impl StudentReport {
         [identity.into_iter().filter(|fact| !fact.is_empty()).collect(), standing.into_iter().flatten().collect()]
     }
 
-    /// Returns the work that was due before the student joined, and is neither submitted, graded nor excused.
-    pub fn missed_before_joining(&self) -> Vec<&StudentWork> {
+    /// Returns the slugs of work that was due before the student joined, and is neither submitted, graded nor excused.
+    pub fn missed_before_joining(&self) -> Vec<String> {
         let is_missed = |work: &&StudentWork| {
             let cell = &work.cell;
             (cell.away
@@ -161,7 +161,7 @@ impl StudentReport {
                 && cell.score.is_none()
                 && !cell.excused
         };
-        self.work.iter().filter(is_missed).collect()
+        self.work.iter().filter(is_missed).map(|work| work.column.slug.clone()).collect()
     }
 }
 

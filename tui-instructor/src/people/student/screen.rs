@@ -62,8 +62,7 @@ impl StudentScreen {
     }
 
     fn missed_slugs(&self) -> Vec<String> {
-        let missed = self.work.value().map_or_default(|report| report.missed_before_joining());
-        missed.iter().map(|work| work.column.slug.clone()).collect()
+        self.work.value().map_or_default(StudentReport::missed_before_joining)
     }
 
     fn open(&self, cx: &mut Cx<'_>) {
