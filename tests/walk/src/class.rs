@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, LazyLock};
 
 use lectern_client::Progress;
-use lectern_frontend::session::{Observer, RetryMemory};
+use lectern_frontend::session::{self, Observer, RetryMemory};
 use lectern_instructor::Instructor;
 use lectern_proto::v1;
 use lectern_student::Student;
@@ -107,8 +107,7 @@ impl User<Student> {
         let parser = Student::command_line().expect("the app has subcommands");
         let arguments = parser.get_matches_from([username, "start", assignment, "--dir", &folder]);
 
-        let session = self.machine.session(username).for_screen(Arc::new(NoProgress), RetryMemory::default());
-        self.machine.block_on(Student::run_subcommand(&arguments, session)).expect("the folder can be created");
+        self.machine.run_subcommand::<Student>(username, &arguments).expect("the folder can be created");
     }
 }
 
@@ -148,24 +147,22 @@ impl Shell {
             "outage-hours" => server.state().pass_time_without_leader(duration_ms()?),
             username if STUDENTS.contains(&username) => {
                 let arguments = self.student_parser.try_get_matches_from_mut(words)?;
-                self.run_subcommand::<Student>(username, &arguments)?;
+                self.machine.run_subcommand::<Student>(username, &arguments)?;
             }
             username => {
                 let arguments = self.instructor_parser.try_get_matches_from_mut(words)?;
-                self.run_subcommand::<Instructor>(username, &arguments)?;
+                self.machine.run_subcommand::<Instructor>(username, &arguments)?;
             }
         }
 
         server.state().pass_time(1_000);
         Ok(())
     }
+}
 
-    fn run_subcommand<P: Simulated>(
-        &self,
-        username: &str,
-        arguments: &clap::ArgMatches,
-    ) -> lectern_frontend::session::Result<()> {
-        let session = self.machine.session(username).for_screen(Arc::new(NoProgress), RetryMemory::default());
-        self.machine.block_on(P::run_subcommand(arguments, session))
+impl Machine {
+    fn run_subcommand<P: Simulated>(&self, username: &str, arguments: &clap::ArgMatches) -> session::Result<()> {
+        let session = self.session(username).for_screen(Arc::new(NoProgress), RetryMemory::default());
+        self.block_on(P::run_subcommand(arguments, session))
     }
 }

@@ -22,7 +22,7 @@ use tokio::task::{JoinHandle, JoinSet};
 pub type Responder = fn(&Value) -> Reply;
 
 /// The scripted reply to a chat request.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub enum Reply {
     /// Sends each piece as a separate HTTP chunk, then ends the response as `After` specifies.
     Pieces(Vec<Vec<u8>>, After),
@@ -30,6 +30,7 @@ pub enum Reply {
     Refusal(u16, String),
     /// Finds the prompt's last `say: …` line outside the fences, and replies with that line's text. If there is no such
     /// line, replies with a fixed sentence.
+    #[default]
     Obedient,
     /// Simulates a model whose context holds this many [`tokens`], and replies with one sentence. A longer prompt is
     /// handled as in Ollama. If the request's `truncate` option is false, the prompt is rejected. Otherwise the start
@@ -74,7 +75,7 @@ pub struct FakeOllama {
     task: JoinHandle<()>,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 struct Shared {
     reply: Mutex<Reply>,
     /// Replaces `reply` for one request.
@@ -82,7 +83,7 @@ struct Shared {
     responder: Mutex<Option<Responder>>,
     /// The status and the `Retry-After` seconds for each of the next requests to any path.
     refusals: Mutex<Vec<(u16, u64)>>,
-    /// The response to `/api/show`.
+    /// The response to `/api/show`, apart from the capabilities.
     model_info: Mutex<Value>,
     /// The rows of `/api/tags`.
     installed: Mutex<Vec<Value>>,
@@ -100,20 +101,7 @@ impl FakeOllama {
     pub async fn start(reply: Reply) -> std::io::Result<FakeOllama> {
         let listener = TcpListener::bind("127.0.0.1:0").await?;
         let address = listener.local_addr()?;
-        let shared = Arc::new(Shared {
-            reply: Mutex::new(reply),
-            next_reply: Mutex::default(),
-            responder: Mutex::default(),
-            refusals: Mutex::default(),
-            model_info: Mutex::new(json!({})),
-            installed: Mutex::default(),
-            requests: Mutex::default(),
-            translations: Mutex::default(),
-            embedder: Mutex::default(),
-            embedded: Mutex::default(),
-            counts: watch::Sender::new(RequestCounts::default()),
-            gate: watch::Sender::new(false),
-        });
+        let shared = Arc::new(Shared { reply: Mutex::new(reply), ..Shared::default() });
         let serving = Arc::clone(&shared);
         let task = tokio::spawn(async move {
             // Dropping the set aborts all connections, as if the server process had exited.

@@ -84,16 +84,7 @@ fn describe_style(cell: &Cell) -> String {
     if cell.bg != Color::Reset {
         words.push(format!("on {}", cell.bg.to_string().to_lowercase()));
     }
-    let names = [
-        (Modifier::BOLD, "bold"),
-        (Modifier::DIM, "dim"),
-        (Modifier::ITALIC, "italic"),
-        (Modifier::UNDERLINED, "underlined"),
-        (Modifier::REVERSED, "reversed"),
-        (Modifier::CROSSED_OUT, "crossed out"),
-    ];
-    words
-        .extend(names.iter().filter(|(modifier, _)| cell.modifier.contains(*modifier)).map(|(_, name)| (*name).into()));
+    words.extend(cell.modifier.iter_names().map(|(name, _)| name.to_lowercase().replace('_', " ")));
     words.join(" ")
 }
 
