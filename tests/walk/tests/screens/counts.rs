@@ -3,30 +3,12 @@
 use lectern_proto::v1;
 use lectern_walk::{Server, class};
 
-use super::{Staff, class_file, select, staff};
+use super::{Staff, class_file, open_failing, open_task, select, staff};
 
 /// Returns the students in the rows of the focused list.
 fn students(user: &Staff) -> Vec<&str> {
     let rows = user.screen().lines().filter_map(|line| line.strip_prefix('┃')?.split('┃').next());
     rows.filter_map(|row| row.split_once("Name of ")?.1.split(' ').next()).collect()
-}
-
-/// Opens the task that contains `text`, in "Needs you".
-fn open_task(server: &Server, username: &str, text: &str) -> Staff {
-    let mut user = staff(server, username, "2");
-    select(&mut user, text);
-    user.press("enter");
-    user
-}
-
-/// Opens the first failed test of an assignment, in the list of what students are stuck on.
-fn open_failing(server: &Server, username: &str, assignment: &str) -> Staff {
-    let mut user = staff(server, username, "");
-    user.choose("cs1/threads");
-    user.press("T");
-    select(&mut user, &format!("{assignment}/"));
-    user.press("enter");
-    user
 }
 
 /// Adds an anonymous assignment with tests, which team Red submits.

@@ -2,7 +2,7 @@
 
 use lectern_walk::class;
 
-use super::{Staff, select, staff};
+use super::{Staff, open_failing, open_task, staff};
 
 fn addresses(user: &Staff) -> Vec<&str> {
     user.screen().split_whitespace().filter_map(|word| Some(word.split_once('@')?.0)).collect()
@@ -12,11 +12,8 @@ fn addresses(user: &Staff) -> Vec<&str> {
 fn ta_reaches_only_their_sections() {
     let server = class();
     for (username, expected) in [("ines", vec!["ada", "dan"]), ("lena", vec!["ada"])] {
-        let mut user = staff(&server, username, "");
-        user.choose("cs1/threads");
-        user.press("T");
-        select(&mut user, "double/");
-        user.press("enter M");
+        let mut user = open_failing(&server, username, "double");
+        user.press("M");
         assert_eq!(addresses(&user), expected);
     }
 }
@@ -26,9 +23,8 @@ fn ta_reaches_only_their_sections() {
 fn team_is_emailed_whole() {
     let server = class();
     for (username, expected) in [("ines", vec!["ada", "cleo"]), ("lena", vec!["ada"])] {
-        let mut user = staff(&server, username, "2");
-        select(&mut user, "to grade   Lab");
-        user.press("enter M");
+        let mut user = open_task(&server, username, "to grade   Lab");
+        user.press("M");
 
         let mut found = addresses(&user);
         found.sort_unstable();
@@ -38,9 +34,8 @@ fn team_is_emailed_whole() {
 
 #[test]
 fn anonymous_work_has_no_recipients() {
-    let mut ines = staff(&class(), "ines", "2");
-    select(&mut ines, "Report");
-    ines.press("enter M");
+    let mut ines = open_task(&class(), "ines", "Report");
+    ines.press("M");
 
     ines.assert_shows("This is graded anonymously.");
     assert_eq!(addresses(&ines), [""; 0]);

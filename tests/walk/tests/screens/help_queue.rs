@@ -6,7 +6,7 @@ use lectern_student::Student;
 use lectern_tui_kit::program::Program as _;
 use lectern_walk::{Server, User, class};
 
-use super::{Staff, fill, grade, staff};
+use super::{fill, grade, staff, staff_at, student_at};
 
 const MOMENT: Duration = Duration::from_secs(1);
 const ANSWER: &str = "Add n to itself.";
@@ -254,8 +254,7 @@ fn ta_sees_another_sections_student_only_while_helping() {
 #[test]
 fn student_joins_from_the_chat() {
     let server = class();
-    let mut ada = student(&server, "ada", "");
-    ada.choose("cs1/double");
+    let mut ada = student_at(&server, "ada", "cs1/double");
     ada.press("ctrl-g alt-o");
     ada.paste("door");
     ada.press("ctrl-s");
@@ -268,8 +267,7 @@ fn student_joins_from_the_chat() {
 fn idle_queue_rings_once() {
     let server = class();
     server.run("tom queue close cs1 --clear");
-    let mut ines = Staff::open(&server, "ines");
-    ines.choose("office hours");
+    let mut ines = staff_at(&server, "ines", "office hours");
     ines.press("o");
     fill(&mut ines, "Place", "Room 4");
     ines.press("ctrl-s esc");

@@ -1,9 +1,8 @@
 //! Sentences offer a key only to those who may use it.
 
-use lectern_student::Student;
-use lectern_walk::{User, class};
+use lectern_walk::class;
 
-use super::Staff;
+use super::{staff_at, student_at};
 
 #[test]
 fn only_the_instructor_is_told_to_add_groups() {
@@ -11,8 +10,7 @@ fn only_the_instructor_is_told_to_add_groups() {
     server.run("tom roster add cs2 dan --role ta");
 
     for (username, is_offered) in [("tom", true), ("dan", false)] {
-        let mut user = Staff::open(&server, username);
-        user.choose("cs2");
+        let mut user = staff_at(&server, username, "cs2");
         user.press("6 w");
 
         user.assert_shows("No groups yet.");
@@ -22,16 +20,14 @@ fn only_the_instructor_is_told_to_add_groups() {
 
 #[test]
 fn exam_names_the_key_that_starts_it() {
-    let mut ada = User::<Student>::open(&class(), "ada");
-    ada.choose("cs1/midterm");
+    let ada = student_at(&class(), "ada", "cs1/midterm");
 
     ada.assert_shows("Press enter to start your time");
 }
 
 #[test]
 fn mistyped_page_number_can_be_corrected() {
-    let mut ada = User::<Student>::open(&class(), "ada");
-    ada.choose("cs1/style");
+    let mut ada = student_at(&class(), "ada", "cs1/style");
     ada.press("# 2 x enter");
     ada.assert_shows("Type the number of a page.");
 

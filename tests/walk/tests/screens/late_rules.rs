@@ -1,8 +1,7 @@
 use lectern_proto::{POINT, v1};
-use lectern_student::Student;
-use lectern_walk::{User, class};
+use lectern_walk::class;
 
-use super::{Staff, class_file, fill, grade, select, staff, stored};
+use super::{class_file, fill, grade, select, staff, staff_at, stored, student_at};
 
 #[test]
 fn group_gets_its_own_rule() {
@@ -41,13 +40,11 @@ fn student_earns_back_points() {
     fill(&mut ines, "Earn back", "80%");
     ines.press("ctrl-s");
 
-    let mut cleo = User::<Student>::open(&server, "cleo");
-    cleo.choose("cs1/proof");
+    let cleo = student_at(&server, "cleo", "cs1/proof");
     cleo.assert_shows("to earn back 80% of what you gain, up to a score of 9 points.");
     server.run(&format!("cleo submit cs1/proof --text '{}'", class_file("essay.md")));
 
-    let mut tom = Staff::open(&server, "tom");
-    tom.choose("cs1/proof");
+    let mut tom = staff_at(&server, "tom", "cs1/proof");
     select(&mut tom, "cleo");
     tom.press("enter");
     tom.assert_shows("These are the scores of attempt 1.");

@@ -33,6 +33,7 @@ mod topics;
 
 use lectern_instructor::Instructor;
 use lectern_proto::v1;
+use lectern_student::Student;
 use lectern_walk::{Server, User};
 
 type Staff = User<Instructor>;
@@ -41,6 +42,37 @@ type Staff = User<Instructor>;
 fn staff(server: &Server, username: &str, keys: &str) -> Staff {
     let mut user = Staff::open(server, username);
     user.press(keys);
+    user
+}
+
+/// Opens the instructor app at the menu's first result for `query`.
+fn staff_at(server: &Server, username: &str, query: &str) -> Staff {
+    let mut user = Staff::open(server, username);
+    user.choose(query);
+    user
+}
+
+/// Opens the student app at the menu's first result for `query`.
+fn student_at(server: &Server, username: &str, query: &str) -> User<Student> {
+    let mut user = User::open(server, username);
+    user.choose(query);
+    user
+}
+
+/// Opens the task that contains `text`, in "Needs you".
+fn open_task(server: &Server, username: &str, text: &str) -> Staff {
+    let mut user = staff(server, username, "2");
+    select(&mut user, text);
+    user.press("enter");
+    user
+}
+
+/// Opens the first failed test of an assignment, in the list of what students are stuck on.
+fn open_failing(server: &Server, username: &str, assignment: &str) -> Staff {
+    let mut user = staff_at(server, username, "cs1/threads");
+    user.press("T");
+    select(&mut user, &format!("{assignment}/"));
+    user.press("enter");
     user
 }
 

@@ -4,7 +4,7 @@ use lectern_proto::v1;
 use lectern_test_kit::fake_moodle::CLIENT_ID;
 use lectern_walk::{Server, class};
 
-use super::{Staff, fill};
+use super::{Staff, fill, staff_at};
 
 /// Outlasts the pauses after Moodle has refused a score as too early.
 const RETRIES: Duration = Duration::from_secs(10);
@@ -18,8 +18,7 @@ fn at_preview(server: &Server) -> Staff {
 #[test]
 fn links_a_course_step_by_step() {
     let server = class();
-    let mut ines = Staff::open(&server, "ines");
-    ines.choose("Send grades to Moodle");
+    let mut ines = staff_at(&server, "ines", "Send grades to Moodle");
     ines.assert_shows("Not linked to Moodle yet.");
     ines.press("a");
 

@@ -1,8 +1,7 @@
 use lectern_proto::v1;
-use lectern_student::Student;
-use lectern_walk::{User, class};
+use lectern_walk::class;
 
-use super::{select, staff};
+use super::{select, staff, student_at};
 
 /// The app works out the moved date itself, so it must agree with the server.
 #[test]
@@ -32,8 +31,7 @@ fn extension_shows_the_date_that_an_outage_moved() {
 
 #[test]
 fn student_reads_why_the_due_date_moved() {
-    let mut bob = User::<Student>::open(&class(), "bob");
-    bob.choose("cs1/essay");
+    let mut bob = student_at(&class(), "bob", "cs1/essay");
     bob.assert_shows("moved after an outage");
 
     // An extension has moved this one.

@@ -5,7 +5,7 @@ use lectern_student::Student;
 use lectern_tui_kit::app::Focus;
 use lectern_walk::{Server, User, class};
 
-use super::staff;
+use super::{staff, student_at};
 
 /// Returns the generated questions that are drafts, or else those that are approved.
 fn generated(server: &Server, drafted: bool) -> Vec<v1::Item> {
@@ -99,40 +99,59 @@ fn variants_are_decided_with_their_originals() {
     assert_eq!(generated(&server, false).len(), 2);
 }
 
+/// Adds a question with a typed answer for each prompt, and releases them for practice.
+fn release(server: &Server, topic: &str, difficulty: u32, prompts: &[String], answer: &str) {
+    let question = |prompt: &String| v1::ItemContent {
+        kind: v1::ItemKind::ShortText.into(),
+        prompt: prompt.clone(),
+        accepted: vec![answer.into()],
+        topics: vec![topic.into()],
+        difficulty,
+        ..Default::default()
+    };
+    let items = prompts.iter().map(question).collect();
+    let created = server.call("ines", &v1::CreateItemsRequest { course: "cs1".into(), items, drafted: false }).unwrap();
+
+    let items = (created.first_number..).take(prompts.len()).collect();
+    server.call("ines", &v1::ReleaseItemsRequest { course: "cs1".into(), items, ..Default::default() }).unwrap();
+}
+
+/// Releases five questions on sums, whose answer is 0.
+pub(super) fn release_sums(server: &Server) {
+    let prompts: Vec<String> = (1..=5).map(|number| format!("What is {number} - {number}?")).collect();
+    release(server, "sums", 3, &prompts, "0");
+}
+
+/// Makes a question with a typed answer the only one that can be practised.
+fn release_only(server: &Server, prompt: &str) {
+    release(server, "reading", 1, &[prompt.into()], "yes");
+    withdraw_class_questions(server);
+}
+
+fn withdraw_class_questions(server: &Server) {
+    let withdraw = v1::ReleaseItemsRequest { course: "cs1".into(), items: vec![4, 5], withdraw: true, approve: false };
+    server.call("ines", &withdraw).unwrap();
+}
+
 #[test]
 fn chat_suggests_a_quiz_only_with_questions() {
     let server = class();
     let suggests = || {
-        let mut ada = User::<Student>::open(&server, "ada");
-        ada.choose("Ask the tutor");
+        let ada = student_at(&server, "ada", "Ask the tutor");
         ada.assert_shows("What is due this week?");
         ada.screen().contains("Quiz me")
     };
     assert!(suggests());
 
-    let withdraw = v1::ReleaseItemsRequest { course: "cs1".into(), items: vec![4, 5], withdraw: true, approve: false };
-    server.call("ines", &withdraw).unwrap();
+    withdraw_class_questions(&server);
     assert!(!suggests());
 }
 
 #[test]
 fn secure_topic_is_reviewed_from_the_home_screen() {
     let server = class();
-    let sums = (1..=5).map(|number| v1::ItemContent {
-        kind: v1::ItemKind::ShortText.into(),
-        prompt: format!("What is {number} - {number}?"),
-        accepted: vec!["0".into()],
-        topics: vec!["sums".into()],
-        difficulty: 3,
-        ..Default::default()
-    });
-    let create = v1::CreateItemsRequest { course: "cs1".into(), items: sums.collect(), drafted: false };
-    let first = server.call("ines", &create).unwrap().first_number;
-    for (items, withdraw) in [((first..first + 5).collect(), false), (vec![4, 5], true)] {
-        server
-            .call("ines", &v1::ReleaseItemsRequest { course: "cs1".into(), items, withdraw, approve: false })
-            .unwrap();
-    }
+    release_sums(&server);
+    withdraw_class_questions(&server);
 
     let mut ada = User::<Student>::open(&server, "ada");
     ada.press("p enter");
@@ -148,24 +167,6 @@ fn secure_topic_is_reviewed_from_the_home_screen() {
     ada.assert_shows("Due for review: 1 topic in cs1");
     ada.press("p enter");
     ada.assert_shows("Review of sums");
-}
-
-/// Makes a question with a typed answer the only one that can be practised.
-fn release_only(server: &Server, prompt: &str) {
-    let item = v1::ItemContent {
-        kind: v1::ItemKind::ShortText.into(),
-        prompt: prompt.into(),
-        accepted: vec!["yes".into()],
-        topics: vec!["reading".into()],
-        difficulty: 1,
-        ..Default::default()
-    };
-    let create = v1::CreateItemsRequest { course: "cs1".into(), items: vec![item], drafted: false };
-    let number = server.call("ines", &create).unwrap().first_number;
-    for (items, withdraw) in [(vec![number], false), (vec![4, 5], true)] {
-        let release = v1::ReleaseItemsRequest { course: "cs1".into(), items, withdraw, approve: false };
-        server.call("ines", &release).unwrap();
-    }
 }
 
 #[test]

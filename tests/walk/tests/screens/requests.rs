@@ -1,8 +1,7 @@
 use lectern_proto::v1;
-use lectern_student::Student;
-use lectern_walk::{Server, User, class};
+use lectern_walk::{Server, class};
 
-use super::{Staff, fill, select, staff};
+use super::{Staff, fill, select, staff, student_at};
 
 /// Returns the kind and the student of each row in the list.
 fn rows(user: &Staff) -> Vec<String> {
@@ -75,8 +74,7 @@ fn ta_sees_her_section_and_decides_only_her_regrade() {
 fn student_finds_more_time_on_the_assignment() {
     let server = class();
     let mut ines = staff(&server, "ines", "r");
-    let mut ada = User::<Student>::open(&server, "ada");
-    ada.choose("cs1/double");
+    let mut ada = student_at(&server, "ada", "cs1/double");
     ada.assert_shows("m more time");
 
     ada.press("m 1 d tab");

@@ -2,11 +2,10 @@
 
 use lectern_walk::{Server, class};
 
-use super::{Staff, fill, select, stored};
+use super::{Staff, fill, select, staff_at, stored};
 
 fn on_assignment(server: &Server, username: &str, assignment: &str) -> Staff {
-    let mut user = Staff::open(server, username);
-    user.choose("cs1");
+    let mut user = staff_at(server, username, "cs1");
     select(&mut user, assignment);
     user
 }
@@ -37,8 +36,7 @@ fn needs_you(user: &Staff) -> String {
 fn audit_tab_follows_the_role_in_each_course() {
     let server = class();
     for (username, course, has_tab) in [("ines", "cs1", true), ("tom", "cs1", false), ("tom", "cs2", true)] {
-        let mut user = Staff::open(&server, username);
-        user.choose(course);
+        let user = staff_at(&server, username, course);
 
         user.assert_shows("People");
         assert_eq!(user.screen().contains("Audit"), has_tab, "{}", user.screen());

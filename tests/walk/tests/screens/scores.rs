@@ -3,7 +3,7 @@
 use lectern_proto::POINT;
 use lectern_walk::{Server, class};
 
-use super::{Staff, class_file, fill, grade, select};
+use super::{class_file, fill, grade, select, staff_at};
 
 fn essay_score(server: &Server) -> i64 {
     grade(server, "essay", "cleo").score / POINT
@@ -12,8 +12,7 @@ fn essay_score(server: &Server) -> i64 {
 #[test]
 fn grading_screen_asks_before_lowering() {
     let server = class();
-    let mut ines = Staff::open(&server, "ines");
-    ines.choose("cs1/essay");
+    let mut ines = staff_at(&server, "ines", "cs1/essay");
     select(&mut ines, "cleo");
     ines.press("enter 4 ctrl-s");
     ines.assert_shows("cleo, essay: the posted 6 falls to 4.");
@@ -31,8 +30,7 @@ fn grading_screen_asks_before_lowering() {
 #[test]
 fn gradebook_asks_before_an_excuse_hides_a_score() {
     let server = class();
-    let mut ines = Staff::open(&server, "ines");
-    ines.choose("cs1");
+    let mut ines = staff_at(&server, "ines", "cs1");
     ines.press("6");
     select(&mut ines, "cleo");
     ines.press("e");
@@ -59,8 +57,7 @@ fn import_by_criterion_says_that_a_typed_zero_stays() {
     let path = folder.path().join("oral.csv");
     std::fs::write(&path, "student,right,style\ncleo,4,4\n").unwrap();
 
-    let mut ines = Staff::open(&server, "ines");
-    ines.choose("cs1");
+    let mut ines = staff_at(&server, "ines", "cs1");
     ines.choose("import grades");
     ines.paste(&path.display().to_string());
     fill(&mut ines, "Assignment", "oral");

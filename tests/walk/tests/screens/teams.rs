@@ -1,8 +1,7 @@
 use lectern_proto::v1;
-use lectern_student::Student;
-use lectern_walk::{Server, User, class};
+use lectern_walk::{Server, class};
 
-use super::{Staff, class_file, fill, staff};
+use super::{Staff, class_file, fill, staff, student_at};
 
 /// Opens the set `pairs`, and presses keys on the team Red.
 fn on_red(server: &Server, keys: &str) -> Staff {
@@ -122,8 +121,7 @@ fn student_joins_and_leaves_after_confirmation() {
     let server = class();
     server.run("ines team set cs1 pairs Alpha eva");
     server.run("ines team set cs1 pairs Beta bob");
-    let mut eva = User::<Student>::open(&server, "eva");
-    eva.choose("lab");
+    let mut eva = student_at(&server, "eva", "lab");
     eva.choose("team");
     eva.assert_shows("You are in Alpha: Name of eva.");
 
@@ -144,8 +142,7 @@ fn both_apps_name_a_member_without_work() {
     let ines = on_red(&server, "e space e v a ctrl-s");
     ines.assert_shows("eva (lab, submitted by");
 
-    let mut ada = User::<Student>::open(&server, "ada");
-    ada.choose("cs1/lab");
+    let mut ada = student_at(&server, "ada", "cs1/lab");
     ada.press("M");
     ada.assert_shows("The earlier submission of lab doesn't count for");
 }

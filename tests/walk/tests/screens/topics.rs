@@ -1,24 +1,8 @@
 use lectern_proto::v1;
 use lectern_walk::{Server, class};
 
-use super::{select, staff};
-
-/// Releases five questions on sums, whose answer is 0.
-fn release_sums(server: &Server) {
-    let sums = (1..=5).map(|number| v1::ItemContent {
-        kind: v1::ItemKind::ShortText.into(),
-        prompt: format!("What is {number} - {number}?"),
-        accepted: vec!["0".into()],
-        topics: vec!["sums".into()],
-        difficulty: 3,
-        ..Default::default()
-    });
-    let create = v1::CreateItemsRequest { course: "cs1".into(), items: sums.collect(), drafted: false };
-    let first = server.call("ines", &create).unwrap().first_number;
-
-    let items = (first..first + 5).collect();
-    server.call("ines", &v1::ReleaseItemsRequest { course: "cs1".into(), items, ..Default::default() }).unwrap();
-}
+use super::practice::release_sums;
+use super::{select, staff_at};
 
 /// Answers until five answers have counted. A round repeats missed questions, and those don't count.
 fn practise_sums(server: &Server, username: &str, answer: &str) {
@@ -40,8 +24,7 @@ fn struggling_count_opens_its_students() {
     }
 
     for (username, count) in [("ines", "2 struggling"), ("lena", "1 struggling")] {
-        let mut user = staff(&server, username, "");
-        user.choose("cs1/threads");
+        let mut user = staff_at(&server, username, "cs1/threads");
         user.press("T");
         select(&mut user, "sums");
         user.assert_shows(count);
