@@ -4,7 +4,6 @@
 //! `callback! { extra rows }`. The code that uses a table can therefore be written as ordinary source in the crate that
 //! needs that code.
 
-use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use crate::methods::{Contract, Method, Rules, camel, snake};
@@ -20,7 +19,6 @@ pub fn generate(contract: &Contract) -> String {
         constructors(contract),
         commands(contract),
         unary_methods(contract),
-        services(contract),
         server_methods(contract),
     ]
     .concat()
@@ -107,7 +105,7 @@ fn commands(contract: &Contract) -> String {
     for command in &contract.commands {
         let _ = writeln!(rows, "{}, {};", camel(&command.name), command.name);
     }
-    table("commands", "`Variant, field;` for each command in `Command.body`", &arm("", &rows))
+    table("commands", "`Variant, field;` for each command in `Command.body`", &rows)
 }
 
 fn unary_methods(contract: &Contract) -> String {
@@ -116,30 +114,7 @@ fn unary_methods(contract: &Contract) -> String {
         let kind = camel(&method.kind.as_deref().unwrap_or_default().to_lowercase());
         let _ = writeln!(rows, "{}, {}, {kind}, {};", method.service, signature(method), method.additive);
     }
-    table(
-        "unary_methods",
-        "`Service, Method, Request, Response, Kind, additive;` for each unary method",
-        &arm("", &rows),
-    )
-}
-
-fn services(contract: &Contract) -> String {
-    let mut arms = String::new();
-    for service in contract.methods.iter().map(|method| &method.service).collect::<BTreeSet<_>>() {
-        let (mut reads, mut writes) = (String::new(), String::new());
-        for method in contract.methods.iter().filter(|method| method.service == *service && !method.custom) {
-            let row = format!("{}, {}", snake(&method.name), short(&method.request));
-            let _ = match contract.command_of(method) {
-                Some(command) => writeln!(writes, "{row}, {};", camel(&command.name)),
-                None => writeln!(reads, "{row};"),
-            };
-        }
-        let rows = format!("{}_server::{service}\nreads {{\n{reads}}}\nwrites {{\n{writes}}}\n", snake(service));
-        arms += &arm(&format!("{service}, "), &rows);
-    }
-    let rows = "`module::Service reads { method, Request; } writes { method, Request, Variant; }` for the service \
-                named by the first argument. Methods marked `custom` are left out";
-    table("service_methods", rows, &arms)
+    table("unary_methods", "`Service, Method, Request, Response, Kind, additive;` for each unary method", &rows)
 }
 
 fn server_methods(contract: &Contract) -> String {
@@ -158,17 +133,14 @@ fn server_methods(contract: &Contract) -> String {
 
     let rows = format!("reads {{\n{reads}}}\nwrites {{\n{writes}}}\ncustom {{\n{custom}}}\n");
     let about = "`reads { method, Request; } writes { Variant, Request; } custom { method, Request; }`";
-    table("server_methods", about, &arm("", &rows))
+    table("server_methods", about, &rows)
 }
 
-fn table(name: &str, rows: &str, arms: &str) -> String {
+fn table(name: &str, about: &str, rows: &str) -> String {
+    let arm = format!("({CALLBACK}) => {{ $callback! {{ $($extra)*\n{rows}}} }};\n");
     format!(
-        "/// Calls a macro with extra tokens, followed by {rows}.\n#[macro_export]\nmacro_rules! {name} {{\n{arms}}}\n"
+        "/// Calls a macro with extra tokens, followed by {about}.\n#[macro_export]\nmacro_rules! {name} {{\n{arm}}}\n"
     )
-}
-
-fn arm(prefix: &str, rows: &str) -> String {
-    format!("({prefix}{CALLBACK}) => {{ $callback! {{ $($extra)*\n{rows}}} }};\n")
 }
 
 fn signature(method: &Method) -> String {

@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 
 use lectern_proto::v1;
 use prost::Message as _;
-use prost_reflect::MessageDescriptor;
+use prost_reflect::MethodDescriptor;
 use serde_json::{Value as Json, json};
 
 use crate::class::{COURSE, Name, TEAM_SET};
@@ -17,8 +17,7 @@ type Query = fn(&Term, Name, &[u8]) -> Option<Vec<u8>>;
 
 struct Method {
     name: &'static str,
-    request: MessageDescriptor,
-    response: MessageDescriptor,
+    rpc: MethodDescriptor,
     query: Query,
 }
 
@@ -29,7 +28,7 @@ pub(crate) struct Page {
 }
 
 macro_rules! methods {
-    ($module:ident::$service:ident reads { $($name:ident, $request:ident;)* } writes { $($writes:tt)* }) => {
+    (reads { $($name:ident, $request:ident;)* } $($others:tt)*) => {
         fn reads() -> Vec<Method> {
             vec![$(Method::new(stringify!($name), stringify!($request), |term, who, request| {
                 let request = v1::$request::decode(request).expect("the request decodes");
@@ -39,32 +38,26 @@ macro_rules! methods {
     };
 }
 
-macro_rules! services {
-    ($($service:ident)*) => {
-        $(
-            struct $service;
+lectern_proto::server_methods!(methods, {});
 
-            impl $service {
-                lectern_proto::service_methods!($service, methods, {});
-            }
-        )*
+/// The services whose reads are about a course.
+const SERVICES: &str = "AccountService AnnouncementService AssignmentService AttendanceService AuditService \
+    BulkGradeService CalendarService CheckService CommentService CourseService GradeService GraderService \
+    GradingService HelpQueueService HomeService LatenessService PracticeService ProctoringService QuizService \
+    RegradeService RetentionService RubricService SubmissionService TeamService ThreadService";
 
-        static METHODS: LazyLock<Vec<Method>> = LazyLock::new(|| [$($service::reads()),*].into_iter().flatten().collect());
-    };
-}
-
-services! {
-    AccountService AnnouncementService AssignmentService AttendanceService AuditService BulkGradeService
-    CalendarService CheckService CommentService CourseService GradeService GraderService GradingService
-    HelpQueueService HomeService LatenessService PracticeService ProctoringService QuizService RegradeService
-    RetentionService RubricService SubmissionService TeamService ThreadService
-}
+static METHODS: LazyLock<Vec<Method>> = LazyLock::new(|| {
+    let mut methods = reads();
+    methods.retain(|it| SERVICES.split_whitespace().any(|name| name == it.rpc.parent_service().name()));
+    methods.sort_by_key(|it| it.rpc.parent_service().name().to_owned());
+    methods
+});
 
 impl Method {
     fn new(name: &'static str, request: &str, query: Query) -> Self {
         let request = json::descriptor(&format!("v1.{request}"));
         let method = json::POOL.services().find_map(|service| service.methods().find(|it| it.input() == request));
-        Self { name, response: method.expect("a method takes the request").output(), request, query }
+        Self { name, rpc: method.expect("a method takes the request"), query }
     }
 }
 
@@ -73,7 +66,8 @@ impl Page {
     pub fn all(term: &Term, assignment: &str, user: &str) -> Vec<Self> {
         let mut pages: Vec<Self> = Vec::new();
         for method in &*METHODS {
-            let has = |field: &str| method.request.get_field_by_name(field).is_some();
+            let request = method.rpc.input();
+            let has = |field: &str| request.get_field_by_name(field).is_some();
             for (assignment, user) in [("", ""), (assignment, ""), ("", user), (assignment, user)] {
                 if (!assignment.is_empty() && !has("assignment")) || (!user.is_empty() && !has("user")) {
                     continue;
@@ -86,7 +80,7 @@ impl Page {
                 if method.name == "list_own_records" {
                     fields["page_token"] = json!(lectern_lms::to_hex(&term.ids.course));
                 }
-                pages.push(Self { method, request: json::encode(&method.request, &fields).expect("the fields exist") });
+                pages.push(Self { method, request: json::encode(&request, &fields).expect("the fields exist") });
             }
         }
         pages
@@ -128,7 +122,7 @@ impl<'a> TermPair<'a> {
         }
 
         let [old, new] =
-            [old, new].map(|it| it.map_or(json!("refused"), |it| json::decode(page.method.response.clone(), &it)));
+            [old, new].map(|it| it.map_or(json!("refused"), |it| json::decode(page.method.rpc.output(), &it)));
         json::differences(page.name(), &old, &new)
     }
 }
