@@ -8,8 +8,8 @@
 //! 3. [`Rule::price`] applies the rule's deduction steps to the lateness that the units haven't paid for.
 
 use lectern_proto::v1::{
-    AssignmentGroupSettings, AssignmentSettings, DeductionBasis, GradingPolicy, LateInterval, LatePolicy, LateRule,
-    LateStep,
+    AssignmentGroupSettings, AssignmentSettings, DeductionBasis, DeductionLimit, GradingPolicy, LateInterval,
+    LatePolicy, LateRule, LateStep,
 };
 
 use crate::calendar::{Calendar, DAY_MS, DAY_SECONDS};
@@ -98,18 +98,7 @@ pub struct Price {
     /// How many times `step.deduct` was applied, such as 3 for a daily deduction on work that is three days late.
     pub intervals: u32,
     /// The maximum deduction, score floor or score cap that determined the amount, if any.
-    pub limit: Option<Limit>,
-}
-
-/// A limit of a [`LateStep`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Limit {
-    /// The deduction reached its maximum.
-    Maximum,
-    /// The deduction stopped at `LateStep::floor`, the lowest score that it may leave.
-    Floor,
-    /// The score was lowered to `LateStep::cap`, the highest score that work this late can get.
-    Cap,
+    pub limit: DeductionLimit,
 }
 
 impl Rule {
@@ -218,11 +207,11 @@ fn begins_ms(step: &LateStep) -> i64 {
 
 /// Returns the points that `step` deducts for `intervals` periods of lateness (such as days), rounded half up. Also
 /// returns the maximum, floor or cap that determined the amount, if any.
-fn deduction(step: &LateStep, entered: i64, possible: i64, intervals: u32) -> (i64, Option<Limit>) {
-    let mut limit = None;
+fn deduction(step: &LateStep, entered: i64, possible: i64, intervals: u32) -> (i64, DeductionLimit) {
+    let mut limit = DeductionLimit::Unspecified;
     let mut amount = i128::from(step.base) + i128::from(step.deduct) * i128::from(intervals);
     if step.maximum > 0 && amount > step.maximum.into() {
-        (amount, limit) = (step.maximum.into(), Some(Limit::Maximum));
+        (amount, limit) = (step.maximum.into(), DeductionLimit::Maximum);
     }
     let mut points = match step.basis() {
         DeductionBasis::Unspecified => share(amount, possible),
@@ -232,10 +221,10 @@ fn deduction(step: &LateStep, entered: i64, possible: i64, intervals: u32) -> (i
     let above = |percent: u32| (i128::from(entered) - share(percent.into(), possible)).max(0);
     if points > above(step.floor) {
         points = above(step.floor);
-        limit = (step.floor > 0).then_some(Limit::Floor);
+        limit = if step.floor > 0 { DeductionLimit::Floor } else { DeductionLimit::Unspecified };
     }
     if let Some(excess) = step.cap.map(above).filter(|excess| *excess > points) {
-        (points, limit) = (excess, Some(Limit::Cap));
+        (points, limit) = (excess, DeductionLimit::Cap);
     }
     (i64::try_from(points).expect("the deduction is at most the score"), limit)
 }

@@ -19,12 +19,7 @@ impl Percent {
 
     /// Returns `score` as a percentage of `possible`, rounded half up. Returns `None` unless `possible` is positive.
     pub fn of(score: i64, possible: i64) -> Option<Self> {
-        if possible <= 0 {
-            return None;
-        }
-        let (score, possible) = (i128::from(score.max(0)), i128::from(possible));
-        let hundredths = (2 * i128::from(HUNDRED_PERCENT) * score + possible) / (2 * possible);
-        Some(Self(i64::try_from(hundredths).unwrap_or(i64::MAX)))
+        (possible > 0).then(|| Self(points::share(score, possible, Self::FULL.0).unwrap_or(i64::MAX)))
     }
 
     /// Converts `numerator / denominator` to a percentage, rounded half up. Returns `None` if the denominator is 0.

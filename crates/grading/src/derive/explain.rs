@@ -1,9 +1,9 @@
 //! Explains how a score was calculated, as a list of steps that the client programs turn into sentences.
 
-use lectern_proto::v1::{CountsBecause, DeductionLimit, ScoreStep, ScoreStepKind};
+use lectern_proto::v1::{CountsBecause, ScoreStep, ScoreStepKind};
 
 use super::{Outcome, Score, Selection, Source, Work};
-use crate::late_rule::{self, Limit};
+use crate::late_rule;
 
 /// Explains the score of `outcome`. Returns no steps if there is no score.
 ///
@@ -124,11 +124,5 @@ fn deduction(work: &Work, score: &Score, is_frozen: bool) -> ScoreStep {
         return amount;
     }
     let price = work.price(score);
-    let limit = match price.limit {
-        None => DeductionLimit::Unspecified,
-        Some(Limit::Maximum) => DeductionLimit::Maximum,
-        Some(Limit::Floor) => DeductionLimit::Floor,
-        Some(Limit::Cap) => DeductionLimit::Cap,
-    };
-    ScoreStep { count: price.intervals, late_step: price.step, limit: limit.into(), ..amount }
+    ScoreStep { count: price.intervals, late_step: price.step, limit: price.limit.into(), ..amount }
 }
