@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use lectern_grading::contract::{self, AssignmentInfo};
+use lectern_grading::contract::{self, AssignmentInfo, Outline};
 use lectern_grading::late_rule::LATE_DAYS;
 use lectern_grading::results::{self, Place, TableError};
 use lectern_grading::timed;
@@ -200,7 +200,7 @@ impl Check<'_> {
                 prerequisites.push((slug, it.prerequisite.as_str()));
             }
         }
-        for problem in results::problems(&policy, &groups, &infos, &prerequisites) {
+        for problem in results::problems(&policy, &Outline { prerequisites, ..Outline::new(&groups, &infos) }) {
             let (part, field) = match &problem.place {
                 Place::Column(name) => {
                     let index = policy.columns.iter().position(|it| it.name == *name).unwrap_or(0);

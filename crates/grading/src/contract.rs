@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use lectern_proto::internal::v1::FormulaBindings;
 use lectern_proto::v1::{AssignmentGroup, CourseTotal, GradingPolicy, GroupTotal};
 
-use crate::{Edition, Level, Percent, Plan, Rules, Scheme, SchemeError, Totals, Weighting};
+use crate::{Edition, Level, Percent, Scheme, SchemeError, Totals};
 
 /// The properties of an assignment that affect the course grade.
 #[derive(Clone, Copy, Debug)]
@@ -47,26 +47,6 @@ impl<'a> Outline<'a> {
     pub(crate) fn published(&self) -> impl Iterator<Item = AssignmentInfo<'a>> {
         self.assignments.iter().copied().filter(|it| !self.drafts.contains(it.assignment_id))
     }
-}
-
-/// Builds the grading plan for a course from its groups and assignments.
-pub fn plan<'a>(groups: &[AssignmentGroup], assignments: impl Iterator<Item = AssignmentInfo<'a>>) -> Plan {
-    let settings = || groups.iter().map(|group| group.settings.clone().unwrap_or_default());
-    let rules: Vec<Rules> = settings()
-        .map(|it| Rules {
-            weight: it.weight,
-            drop_lowest: it.drop_lowest,
-            drop_highest: it.drop_highest,
-            bonus: it.bonus,
-        })
-        .collect();
-    let never_drop_ids: BTreeSet<String> = settings().flat_map(|it| it.never_drop).collect();
-    let to_weighting = |it: AssignmentInfo<'_>| Weighting {
-        group: groups.iter().position(|group| group.group_id == it.group_id),
-        possible: it.possible,
-        never_drop: never_drop_ids.contains(it.assignment_id),
-    };
-    Plan::new(&rules, &assignments.map(to_weighting).collect::<Vec<_>>())
 }
 
 /// Builds the letter grade scheme from a course's grading policy.

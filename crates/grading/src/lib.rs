@@ -62,6 +62,6 @@ pub mod timed;
 pub use course::{Course, Group, GroupTotals, Rules, Tally, Work};
 pub use edition::Edition;
 pub use percent::Percent;
-pub use plan::{Mark, Plan, Totals, Weighting};
+pub use plan::{Mark, Plan, Totals};
 pub use scheme::{Level, Scheme, SchemeError};
 pub use statistics::Statistics;

@@ -1,18 +1,11 @@
 //! A course's grading structure, built once and reused to calculate each student's totals.
 
-use crate::course::{Course, Group, Method, Rules, Work};
+use std::collections::BTreeSet;
 
-/// How an assignment counts towards the course grade.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Weighting {
-    /// The index of the assignment's group in the rules passed to [`Plan::new`], or `None` if the assignment has no
-    /// group.
-    pub group: Option<usize>,
-    /// The points possible.
-    pub possible: i64,
-    /// Whether the assignment is exempt from its group's drop rules.
-    pub never_drop: bool,
-}
+use lectern_proto::v1::AssignmentGroupSettings;
+
+use crate::contract::Outline;
+use crate::course::{Course, Group, Method, Rules, Work};
 
 /// A student's result for an assignment.
 #[allow(clippy::struct_excessive_bools, reason = "independent facts")]
@@ -68,24 +61,27 @@ pub struct Totals {
 }
 
 impl Plan {
-    /// Creates a plan from each group's rules and the course's assignments.
-    pub fn new(rules: &[Rules], assignments: &[Weighting]) -> Self {
-        let group = |rules: &Rules| Group { rules: *rules, work: Vec::new() };
-        let mut groups: Vec<Group> = rules.iter().chain([&Rules::default()]).map(group).collect();
-        let positions = assignments
-            .iter()
-            .map(|weighting| {
-                let at = weighting.group.filter(|at| *at < rules.len()).unwrap_or(rules.len());
-                let Weighting { possible, never_drop, .. } = *weighting;
-                groups[at].work.push(Work { possible, never_drop, ..Work::default() });
-                (at, groups[at].work.len() - 1)
-            })
-            .collect();
-        Self { groups, positions, method: Method::CURRENT }
-    }
+    /// Creates a plan for a course's groups and published assignments.
+    pub(crate) fn new(outline: &Outline<'_>, method: Method) -> Self {
+        let mut groups: Vec<Group> = Vec::new();
+        let mut never_drop_ids: BTreeSet<String> = BTreeSet::new();
+        for group in outline.groups {
+            let AssignmentGroupSettings { weight, drop_lowest, drop_highest, bonus, never_drop, .. } =
+                group.settings.clone().unwrap_or_default();
+            groups.push(Group { rules: Rules { weight, drop_lowest, drop_highest, bonus }, work: Vec::new() });
+            never_drop_ids.extend(never_drop);
+        }
+        groups.push(Group::default());
 
-    pub(crate) fn with_method(self, method: Method) -> Self {
-        Self { method, ..self }
+        let mut positions = Vec::new();
+        for assignment in outline.published() {
+            let group = outline.groups.iter().position(|group| group.group_id == assignment.group_id);
+            let group = group.unwrap_or(outline.groups.len());
+            let never_drop = never_drop_ids.contains(assignment.assignment_id);
+            positions.push((group, groups[group].work.len()));
+            groups[group].work.push(Work { possible: assignment.possible, never_drop, ..Work::default() });
+        }
+        Self { groups, positions, method }
     }
 
     /// Calculates a student's totals. Panics unless `marks` has exactly one entry per assignment.
@@ -112,14 +108,18 @@ impl Plan {
 
 #[cfg(test)]
 mod tests {
+    use lectern_proto::v1::AssignmentGroup;
+
     use super::*;
     use crate::Percent;
+    use crate::contract::AssignmentInfo;
 
     #[test]
     fn maps_assignments_to_groups_and_back() {
-        let rules = [Rules { drop_lowest: 1, ..Rules::default() }];
-        let in_group = |group| Weighting { group, possible: 10, never_drop: false };
-        let mut plan = Plan::new(&rules, &[in_group(Some(0)), in_group(None), in_group(Some(0)), in_group(Some(7))]);
+        let settings = Some(AssignmentGroupSettings { drop_lowest: 1, ..AssignmentGroupSettings::default() });
+        let groups = [AssignmentGroup { group_id: "hw".into(), settings, ..AssignmentGroup::default() }];
+        let in_group = |group_id| AssignmentInfo { assignment_id: "", slug: "", group_id, possible: 10 };
+        let mut plan = Plan::new(&Outline::new(&groups, &["hw", "", "hw", "unknown"].map(in_group)), Method::CURRENT);
         let marks = [Some(9), Some(2), Some(4), None].map(|score| Mark { score, ..Mark::default() });
         let totals = plan.totals(&marks);
         assert_eq!(totals.dropped, [false, false, true, false]);

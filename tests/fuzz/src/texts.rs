@@ -9,7 +9,7 @@ use lectern_course::questions::{format_span, parse_span};
 use lectern_documents::extract::{LINES_PER_PAGE, paginate_text, sanitise};
 use lectern_frontend::session::args::{AssignmentRef, CourseArg, NumberedArg};
 use lectern_frontend::text::dates::{parse, parse_past, parse_start};
-use lectern_grading::contract::{self, AssignmentInfo};
+use lectern_grading::contract::{AssignmentInfo, Outline};
 use lectern_grading::decimal::Decimal;
 use lectern_grading::late_rule::Rule;
 use lectern_grading::results::{self, CourseRules};
@@ -127,19 +127,17 @@ pub(crate) fn formula(bytes: &[u8]) {
     let groups = ["hw", "redo", "empty"].map(group);
     let assignments = [("hw1", "hw"), ("hw2", "hw"), ("hw3", "hw"), ("redo3", "redo"), ("exam", "")]
         .map(|(slug, group_id)| AssignmentInfo { assignment_id: slug, slug, group_id, possible: 10 * POINT });
-    for problem in results::problems(&policy, &groups, &assignments, &[]) {
+    let outline = Outline::new(&groups, &assignments);
+    for problem in results::problems(&policy, &outline) {
         assert!(problem.error.position(&problem.formula) <= problem.formula.chars().count() + 1);
         assert!(problem.error.excerpt(&problem.formula).contains(">>"));
     }
     let mut marks = [Some(7 * POINT), None, Some(1), Some(0), None].map(|score| Mark { score, ..Mark::default() });
     marks[1].excused = true;
-    let mut plan = contract::plan(&groups, assignments.into_iter());
-    let rules = CourseRules::new(&policy, &groups, &assignments);
-    let explained = rules
-        .explain(&mut plan, &marks, &[results::OpenWork::on_time(4)])
-        .columns
-        .into_iter()
-        .flat_map(|column| column.values);
+    let rules = CourseRules::of(&policy, &outline);
+    let mut plan = rules.plan(&outline);
+    let columns = rules.explain(&mut plan, &marks, &[results::OpenWork::on_time(4)]).columns;
+    let explained = columns.into_iter().flat_map(|column| column.values);
     for value in explained.chain(rules.grade(&plan.totals(&marks), Some(Percent::FULL)).columns) {
         assert_eq!(value.value.is_some(), value.problem.is_empty());
     }

@@ -2,10 +2,10 @@
 
 use std::fmt;
 
-use lectern_proto::v1::{AssignmentGroup, GradingPolicy};
+use lectern_proto::v1::GradingPolicy;
 
 use super::{CourseRules, LETTER, column_label};
-use crate::contract::{AssignmentInfo, Outline};
+use crate::contract::Outline;
 use crate::formula::{self, Catalog, Formula, FormulaError};
 
 /// The maximum number of calculated columns in a course.
@@ -101,19 +101,7 @@ pub struct FormulaProblem {
 }
 
 /// Returns the formulas of a course that don't compile.
-///
-/// `assignments` must include the unpublished ones. `prerequisites` holds pairs of a slug and a formula.
-pub fn problems(
-    policy: &GradingPolicy,
-    groups: &[AssignmentGroup],
-    assignments: &[AssignmentInfo<'_>],
-    prerequisites: &[(&str, &str)],
-) -> Vec<FormulaProblem> {
-    problems_in(policy, &Outline { prerequisites: prerequisites.to_vec(), ..Outline::new(groups, assignments) })
-}
-
-/// Like [`problems`], for a course whose formulas may already be bound.
-pub fn problems_in(policy: &GradingPolicy, outline: &Outline<'_>) -> Vec<FormulaProblem> {
+pub fn problems(policy: &GradingPolicy, outline: &Outline<'_>) -> Vec<FormulaProblem> {
     let mut rules = CourseRules::compile(policy, Catalog::new(outline, true));
     let mut problems = Vec::new();
     let mut report = |place: Place, formula: &Formula| {

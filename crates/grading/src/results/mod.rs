@@ -15,18 +15,14 @@ mod tests;
 mod unpublished;
 mod usage;
 
-use lectern_proto::v1::{
-    AssignmentGroup, CalculatedValue, CourseTotal, GradingPolicy, GroupUse, PointTotals, ResultRow,
-};
+use lectern_proto::v1::{CalculatedValue, CourseTotal, GradingPolicy, GroupUse, PointTotals, ResultRow};
 
 pub use self::bindings::{Occasion, bind};
-pub use self::check::{
-    FormulaProblem, MAX_COLUMNS, MAX_LABEL, MAX_ROWS, Place, TableError, check_table, problems, problems_in,
-};
+pub use self::check::{FormulaProblem, MAX_COLUMNS, MAX_LABEL, MAX_ROWS, Place, TableError, check_table, problems};
 pub use self::explain::{OpenWork, Prerequisite};
 pub use self::standing::{Standing, standings};
 use self::usage::Usage;
-use crate::contract::{self, AssignmentInfo, Outline};
+use crate::contract::{self, Outline};
 use crate::course::Method;
 use crate::formula::{Catalog, Evaluator, Failure, Formula, Item, Mode, Named, Number, Program};
 use crate::points::POINT;
@@ -80,11 +76,6 @@ pub struct CourseGrade {
 }
 
 impl CourseRules {
-    /// Compiles a course's rules. `assignments` must be the published assignments, in the same order as in its `Plan`.
-    pub fn new(policy: &GradingPolicy, groups: &[AssignmentGroup], assignments: &[AssignmentInfo<'_>]) -> Self {
-        Self::of(policy, &Outline::new(groups, assignments))
-    }
-
     /// Compiles the rules of a course that may have unpublished assignments and bound formulas.
     pub fn of(policy: &GradingPolicy, outline: &Outline<'_>) -> Self {
         let rules = Self::compile(policy, Catalog::new(outline, false));
@@ -97,8 +88,7 @@ impl CourseRules {
     pub fn plan(&self, outline: &Outline<'_>) -> Plan {
         let uses_total = self.usage.groups.contains(&GroupUse::Total);
         let pools_drops = uses_total && outline.edition == Edition::Current;
-        contract::plan(outline.groups, outline.published())
-            .with_method(Method { edition: outline.edition, pools_drops })
+        Plan::new(outline, Method { edition: outline.edition, pools_drops })
     }
 
     fn compile(policy: &GradingPolicy, mut catalog: Catalog) -> Self {

@@ -1,8 +1,9 @@
-use lectern_proto::v1::{self, ConditionState};
+use lectern_proto::v1::{self, AssignmentGroup, ConditionState};
 use proptest::prelude::*;
 
 use super::*;
 use crate::Plan;
+use crate::contract::AssignmentInfo;
 use crate::formula::{self, templates};
 
 /// A course with one student.
@@ -59,22 +60,17 @@ impl Course {
         self
     }
 
-    fn infos(&self) -> Vec<AssignmentInfo<'_>> {
-        let assignments = self.assignments.iter();
-        assignments
-            .map(|(slug, group_id, possible)| AssignmentInfo {
-                assignment_id: slug,
-                slug,
-                group_id,
-                possible: *possible,
-            })
-            .collect()
+    fn outline(&self) -> Outline<'_> {
+        let mut outline = Outline::new(&self.groups, &[]);
+        for (slug, group_id, possible) in &self.assignments {
+            outline.assignments.push(AssignmentInfo { assignment_id: slug, slug, group_id, possible: *possible });
+        }
+        outline
     }
 
     fn compile(&self) -> (CourseRules, Plan) {
-        let infos = self.infos();
-        let rules = CourseRules::new(&self.policy, &self.groups, &infos);
-        let plan = rules.plan(&Outline::new(&self.groups, &infos));
+        let rules = CourseRules::of(&self.policy, &self.outline());
+        let plan = rules.plan(&self.outline());
         (rules, plan)
     }
 
@@ -90,21 +86,18 @@ impl Course {
     fn explain(&self) -> v1::ExplainCourseGradeResponse {
         let (rules, mut plan) = self.compile();
         let is_open = |index: &usize| self.marks[*index].is_open();
-        rules.explain(
-            &mut plan,
-            &self.marks,
-            &(0..self.marks.len()).filter(is_open).map(OpenWork::on_time).collect::<Vec<_>>(),
-        )
+        let open: Vec<OpenWork> = (0..self.marks.len()).filter(is_open).map(OpenWork::on_time).collect();
+        rules.explain(&mut plan, &self.marks, &open)
     }
 
     /// Evaluates a formula. Returns its values, or an error message that marks the error's position.
     fn eval(&self, formula: &str) -> String {
         let mut policy = self.policy.clone();
         policy.columns.push(v1::CalculatedColumn { name: "x".into(), formula: formula.into() });
-        if let Some(problem) = problems(&policy, &self.groups, &self.infos(), &[]).first() {
+        if let Some(problem) = problems(&policy, &self.outline()).first() {
             return format!("{}: {}", problem.error.excerpt(&problem.formula), problem.error);
         }
-        let (rules, mut plan) = (CourseRules::new(&policy, &self.groups, &self.infos()), self.compile().1);
+        let (rules, mut plan) = (CourseRules::of(&policy, &self.outline()), self.compile().1);
         let values = rules.explain(&mut plan, &self.marks, &[]).columns.pop().unwrap().values;
         let show = |value: CalculatedValue| value.value.map_or(value.problem, crate::points::format);
         values.into_iter().map(show).collect::<Vec<_>>().join(" ")

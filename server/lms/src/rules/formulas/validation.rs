@@ -183,7 +183,7 @@ fn check_no_lost_name(problem: &FormulaProblem) -> Result<()> {
 
 impl StoredOutline {
     fn problems(&self) -> Vec<FormulaProblem> {
-        results::problems_in(&self.policy, &self.outline())
+        results::problems(&self.policy, &self.outline())
     }
 
     /// Returns the problems that are not among `old`.
