@@ -326,46 +326,38 @@ mod tests {
         Group { rules: Rules { weight: weight * 100, drop_lowest, ..Rules::default() }, work }
     }
 
-    fn totals(groups: &[Group]) -> (String, String) {
+    /// Returns the current and the final grade.
+    fn totals(groups: &[Group]) -> [String; 2] {
         let course = Course::calculate(groups);
-        let text = |percent: Option<Percent>| percent.map_or_else(|| "none".into(), |percent| percent.to_string());
-        (text(course.current), text(course.r#final))
-    }
-
-    fn both(current: &str, r#final: &str) -> (String, String) {
-        (current.into(), r#final.into())
+        [course.current, course.r#final].map(|percent| percent.map_or_else(|| "none".into(), |it| it.to_string()))
     }
 
     #[test]
     fn ungraded_work_lowers_final_but_not_current_grade() {
         let groups = [group(0, 0, vec![work(Some(8), 10), work(None, 10)])];
-        assert_eq!(totals(&groups), both("80.00", "40.00"));
+        assert_eq!(totals(&groups), ["80.00", "40.00"]);
     }
 
     #[test]
     fn excused_work_never_counts() {
         let excused = Work { excused: true, ..work(Some(0), 100) };
-        assert_eq!(totals(&[group(0, 0, vec![work(Some(8), 10), excused])]), both("80.00", "80.00"));
-        assert_eq!(totals(&[group(0, 0, vec![excused])]), both("none", "none"));
+        assert_eq!(totals(&[group(0, 0, vec![work(Some(8), 10), excused])]), ["80.00", "80.00"]);
+        assert_eq!(totals(&[group(0, 0, vec![excused])]), ["none", "none"]);
     }
 
     #[test]
     fn weight_is_ignored_when_group_has_no_counted_work() {
         let homework = group(60, 0, vec![work(Some(9), 10)]);
         let exam = group(40, 0, vec![work(None, 50)]);
-        assert_eq!(totals(&[homework.clone(), exam.clone()]), both("90.00", "54.00"));
+        assert_eq!(totals(&[homework.clone(), exam.clone()]), ["90.00", "54.00"]);
         let exam = group(40, 0, vec![work(Some(25), 50)]);
-        assert_eq!(totals(&[homework.clone(), exam]), both("74.00", "74.00"));
+        assert_eq!(totals(&[homework.clone(), exam]), ["74.00", "74.00"]);
         let unweighted = group(0, 0, vec![work(Some(0), 1_000)]);
-        assert_eq!(
-            totals(&[homework.clone(), unweighted]),
-            both("90.00", "90.00"),
-            "a group without weight doesn't count"
-        );
+        assert_eq!(totals(&[homework.clone(), unweighted]), ["90.00", "90.00"], "a group without weight doesn't count");
         let only_extra = group(40, 0, vec![work(Some(5), 0)]);
         assert_eq!(
             totals(&[homework, only_extra]),
-            both("90.00", "90.00"),
+            ["90.00", "90.00"],
             "a group with no possible points doesn't count"
         );
     }
@@ -378,25 +370,17 @@ mod tests {
         };
         let graded =
             |exam, extra| [group(40, 0, vec![work(Some(9), 10)]), group(60, 0, vec![work(exam, 10)]), bonus(extra)];
-        assert_eq!(totals(&graded(Some(8), Some(10))), both("89.00", "89.00"));
-        assert_eq!(
-            totals(&graded(Some(8), None)),
-            both("84.00", "84.00"),
-            "skipping the bonus doesn't lower the total"
-        );
-        assert_eq!(
-            totals(&graded(None, Some(10))),
-            both("95.00", "41.00"),
-            "the bonus adds 5 % before the exam is graded"
-        );
-        assert_eq!(totals(&[bonus(Some(10))]), both("none", "none"), "a bonus alone gives no total");
-        assert_eq!(totals(&[group(0, 0, vec![work(Some(8), 20)]), bonus(Some(2))]), both("41.00", "41.00"));
+        assert_eq!(totals(&graded(Some(8), Some(10))), ["89.00", "89.00"]);
+        assert_eq!(totals(&graded(Some(8), None)), ["84.00", "84.00"], "skipping the bonus doesn't lower the total");
+        assert_eq!(totals(&graded(None, Some(10))), ["95.00", "41.00"], "the bonus adds 5 % before the exam is graded");
+        assert_eq!(totals(&[bonus(Some(10))]), ["none", "none"], "a bonus alone gives no total");
+        assert_eq!(totals(&[group(0, 0, vec![work(Some(8), 20)]), bonus(Some(2))]), ["41.00", "41.00"]);
     }
 
     #[test]
     fn zero_point_work_is_extra_credit() {
-        assert_eq!(totals(&[group(0, 0, vec![work(Some(8), 10), work(Some(1), 0)])]), both("90.00", "90.00"));
-        assert_eq!(totals(&[group(0, 0, vec![work(Some(8), 0)])]), both("none", "none"));
+        assert_eq!(totals(&[group(0, 0, vec![work(Some(8), 10), work(Some(1), 0)])]), ["90.00", "90.00"]);
+        assert_eq!(totals(&[group(0, 0, vec![work(Some(8), 0)])]), ["none", "none"]);
     }
 
     #[test]
@@ -404,7 +388,7 @@ mod tests {
         for (score, expected) in [(3, "83.00"), (9, "85.00")] {
             let mut bonus = group(5, 0, vec![work(Some(score), 0)]);
             bonus.rules.bonus = true;
-            assert_eq!(totals(&[group(100, 0, vec![work(Some(8), 10)]), bonus]), both(expected, expected));
+            assert_eq!(totals(&[group(100, 0, vec![work(Some(8), 10)]), bonus]), [expected, expected]);
         }
     }
 
@@ -423,8 +407,8 @@ mod tests {
         let course = |small| {
             [group(0, 1, vec![work(Some(small), 10), work(Some(85), 100)]), group(0, 0, vec![work(Some(50), 100)])]
         };
-        assert_eq!(totals(&course(8)), both("67.50", "67.50"));
-        assert_eq!(totals(&course(9)), both("67.50", "67.50"), "9 of 10 is dropped, although it beats 85 of 100");
+        assert_eq!(totals(&course(8)), ["67.50", "67.50"]);
+        assert_eq!(totals(&course(9)), ["67.50", "67.50"], "9 of 10 is dropped, although it beats 85 of 100");
 
         let earlier = Method { edition: Edition::Level15, pools_drops: false };
         assert_eq!(Course::calculate_as(&course(9), earlier).r#final, Some(Percent(5_364)));
@@ -433,17 +417,17 @@ mod tests {
     #[test]
     fn drops_with_weights_maximise_the_group() {
         let homework = group(50, 1, vec![work(Some(9), 10), work(Some(85), 100)]);
-        assert_eq!(totals(&[homework, group(50, 0, vec![work(Some(50), 100)])]), both("70.00", "70.00"));
+        assert_eq!(totals(&[homework, group(50, 0, vec![work(Some(50), 100)])]), ["70.00", "70.00"]);
     }
 
     #[test]
     fn total_is_rounded_half_up_once() {
         // The average of 1/3 and 1/6 is exactly 1/4. (Averaging the rounded percentages, 33.33 and 16.67, also happens
         // to give 25.00.)
-        assert_eq!(totals(&[group(1, 0, vec![work(Some(1), 3)]), group(1, 0, vec![work(Some(1), 6)])]).0, "25.00");
+        assert_eq!(totals(&[group(1, 0, vec![work(Some(1), 3)]), group(1, 0, vec![work(Some(1), 6)])])[0], "25.00");
         // Exactly 89.995 %, which rounds up.
-        assert_eq!(totals(&[group(1, 0, vec![work(Some(17_999), 20_000)])]).0, "90.00");
-        assert_eq!(totals(&[group(1, 0, vec![work(Some(179_989), 200_000)])]).0, "89.99");
+        assert_eq!(totals(&[group(1, 0, vec![work(Some(17_999), 20_000)])])[0], "90.00");
+        assert_eq!(totals(&[group(1, 0, vec![work(Some(179_989), 200_000)])])[0], "89.99");
     }
 
     #[test]
@@ -468,46 +452,31 @@ mod tests {
         )
     }
 
-    /// Reference implementation of the course total, using a common denominator in `i128`. Only works for small
-    /// numbers.
-    fn reference_total(groups: &[Group], tallies: &[Tally]) -> Option<i128> {
+    /// Reference implementation of the course total. Only works for small numbers.
+    fn reference_total(groups: &[Group], course: &Course, kind: Kind) -> Option<Percent> {
         let is_weighted = groups.iter().any(|group| group.rules.weight > 0);
-        let counting: Vec<(i128, &Tally)> = groups
-            .iter()
-            .zip(tallies)
-            .map(|(group, tally)| (i128::from(group.rules.weight), tally))
-            .filter(|(weight, tally)| !is_weighted || (*weight > 0 && tally.possible > 0))
-            .collect();
-        let (mut numerator, denominator) = (
-            0,
-            if is_weighted {
-                counting.iter().map(|(weight, _)| weight).sum::<i128>() * product(&counting)
-            } else {
-                counting.iter().map(|(_, tally)| i128::from(tally.possible)).sum()
-            },
-        );
-        for (weight, tally) in &counting {
-            numerator += if is_weighted {
-                weight * i128::from(tally.score) * product(&counting) / i128::from(tally.possible)
-            } else {
-                i128::from(tally.score)
-            };
+        let mut earned = Ratio::from_integer(0_i64);
+        let mut possible = 0_i64;
+        for (group, totals) in groups.iter().zip(&course.groups) {
+            let tally = if kind == Kind::Final { &totals.r#final } else { &totals.current };
+            let weight = i64::from(group.rules.weight);
+            if !is_weighted {
+                earned += tally.score;
+                possible += tally.possible;
+            } else if tally.possible > 0 {
+                earned += Ratio::new(weight * tally.score, tally.possible);
+                possible += weight;
+            }
         }
-        (denominator > 0).then(|| (20_000 * numerator + denominator) / (2 * denominator))
-    }
-
-    fn product(counting: &[(i128, &Tally)]) -> i128 {
-        counting.iter().map(|(_, tally)| i128::from(tally.possible)).product()
+        (possible > 0).then(|| Percent((earned * 10_000_i64 / possible).round().to_integer()))
     }
 
     proptest! {
         #[test]
         fn totals_match_reference_implementation(groups in prop::collection::vec(any_group(), 0..5)) {
             let course = Course::calculate(&groups);
-            let current: Vec<Tally> = course.groups.iter().map(|group| group.current.clone()).collect();
-            let r#final: Vec<Tally> = course.groups.iter().map(|group| group.r#final.clone()).collect();
-            prop_assert_eq!(course.current.map(|percent| i128::from(percent.0)), reference_total(&groups, &current));
-            prop_assert_eq!(course.r#final.map(|percent| i128::from(percent.0)), reference_total(&groups, &r#final));
+            prop_assert_eq!(course.current, reference_total(&groups, &course, Kind::Current));
+            prop_assert_eq!(course.r#final, reference_total(&groups, &course, Kind::Final));
         }
 
         #[test]

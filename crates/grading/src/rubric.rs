@@ -66,8 +66,7 @@ mod tests {
             let got = points(&criterion(scoring, most, &levels), applies);
             // Reference implementation: apply the selected levels one at a time.
             let mut slow = if scoring == Scoring::Deduct { Some(most) } else { None };
-            for (at, level) in levels.iter().enumerate().filter(|(at, _)| bits & (1 << at) != 0) {
-                let _ = at;
+            for (_, level) in levels.iter().enumerate().filter(|(at, _)| bits & (1 << at) != 0) {
                 slow = match (scoring, slow) {
                     (Scoring::One, Some(before)) => Some(before),
                     (Scoring::Deduct, Some(before)) => Some(if before > *level { before - level } else { 0 }),
