@@ -61,14 +61,8 @@ pub(crate) fn table(bytes: &[u8]) {
 
 /// Reads the input as the XML inside an `.ods` file.
 pub(crate) fn ods(bytes: &[u8]) {
-    let mut zip = zip::ZipWriter::new(std::io::Cursor::new(Vec::new()));
-    for (name, content) in
-        [("mimetype", &b"application/vnd.oasis.opendocument.spreadsheet"[..]), ("content.xml", bytes)]
-    {
-        zip.start_file(name, zip::write::SimpleFileOptions::default()).expect("writing to memory cannot fail");
-        std::io::Write::write_all(&mut zip, content).expect("writing to memory cannot fail");
-    }
-    table(&zip.finish().expect("writing to memory cannot fail").into_inner());
+    let files = [("mimetype", &b"application/vnd.oasis.opendocument.spreadsheet"[..]), ("content.xml", bytes)];
+    table(&zipped(&files).expect("the names are valid"));
 }
 
 /// Imports questions in QTI 1.2 format. If the input isn't a zip file, also wraps the input in a QTI package and

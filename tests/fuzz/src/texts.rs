@@ -7,6 +7,7 @@ use lectern_base::encoding::decode;
 use lectern_client::ClusterAddress;
 use lectern_course::questions::{format_span, parse_span};
 use lectern_documents::extract::{LINES_PER_PAGE, paginate_text, sanitise};
+use lectern_documents::markdown::{Format, Pictures, is_picture, opening_headings, without_comments};
 use lectern_frontend::session::args::{AssignmentRef, CourseArg, NumberedArg};
 use lectern_frontend::text::dates::{parse, parse_past, parse_start};
 use lectern_grading::contract::{AssignmentInfo, Outline};
@@ -100,7 +101,7 @@ pub(crate) fn tutor_answer(bytes: &[u8]) {
             released.into_iter().filter_map(|it| if let Released::Sentence(text) = it { Some(text) } else { None });
         sentences.collect::<String>()
     };
-    let open = Guard::new(lectern_proto::fingerprint::Fingerprint::default(), "");
+    let open = Guard::new(Fingerprint::default(), "");
     assert!(shown(open.clone()).trim_start().starts_with(text.trim()));
     let task = Task::new("hw1", "Homework 1", &text, &Vocabulary::default());
     assert!(task.is_named_in(&Wording::new(&format!("hw1 {text}"))));
@@ -213,25 +214,16 @@ pub(crate) fn markdown(bytes: &[u8]) {
 fn comments_and_pictures(text: &str) {
     let commented = format!("<!-- 42 -->\n{text}");
     let mut original = "\n".chars().chain(text.chars());
-    assert!(
-        lectern_documents::markdown::without_comments(&commented).chars().all(|kept| original.any(|it| it == kept))
-    );
-    for format in [
-        lectern_documents::markdown::Format::Page,
-        lectern_documents::markdown::Format::Html,
-        lectern_documents::markdown::Format::Notebook,
-    ] {
-        let pictures = lectern_documents::markdown::Pictures::of(text, format);
-        assert!(
-            pictures.shown.union(&pictures.commented).all(|key| lectern_documents::markdown::is_picture(key)),
-            "{pictures:?}"
-        );
+    assert!(without_comments(&commented).chars().all(|kept| original.any(|it| it == kept)));
+    for format in [Format::Page, Format::Html, Format::Notebook] {
+        let pictures = Pictures::of(text, format);
+        assert!(pictures.shown.union(&pictures.commented).all(|key| is_picture(key)), "{pictures:?}");
     }
 }
 
 /// Checks that each heading is one line of text, and that removing backticks keeps every letter and digit.
 fn headings_and_backticks(text: &str) {
-    for heading in lectern_documents::markdown::opening_headings(text, lectern_documents::markdown::Format::Page) {
+    for heading in opening_headings(text, Format::Page) {
         assert!(!heading.trim().is_empty() && !heading.contains('\n'), "{heading:?}");
     }
 
