@@ -3,6 +3,7 @@
 
 /// A unary method of the public API.
 #[allow(clippy::struct_excessive_bools, reason = "the contract declares them independently")]
+#[derive(Default)]
 pub struct Method {
     pub service: String,
     pub name: String,
@@ -26,6 +27,7 @@ pub struct Method {
 }
 
 /// A type of Raft command, declared as a field of the `Command.body` oneof.
+#[derive(Default)]
 pub struct Command {
     pub number: u32,
     pub name: String,
@@ -150,31 +152,18 @@ mod tests {
     /// Returns a valid contract with an internal command and a write method.
     fn contract() -> Contract {
         let rules = Rules { role: 1, reach: 1, ..Rules::default() };
-        Contract {
-            methods: vec![Method {
-                service: "PostService".into(),
-                name: "PinPost".into(),
-                request: "PinPostRequest".into(),
-                response: "PinPostResponse".into(),
-                kind: Some("KEYED".into()),
-                rules,
-                custom: false,
-                additive: false,
-                events: Vec::new(),
-                has_course: false,
-                has_assignment: false,
-            }],
-            commands: vec![
-                Command { number: 10, name: "advance".into(), message: "Advance".into(), has_course: false, rules },
-                Command {
-                    number: 11,
-                    name: "pin_post".into(),
-                    message: "PinPostRequest".into(),
-                    has_course: false,
-                    rules: Rules::default(),
-                },
-            ],
-        }
+        let method = Method {
+            name: "PinPost".into(),
+            request: "PinPostRequest".into(),
+            kind: Some("KEYED".into()),
+            rules,
+            ..Method::default()
+        };
+        let commands = vec![
+            Command { number: 10, name: "advance".into(), message: "Advance".into(), has_course: false, rules },
+            Command { number: 11, name: "pin_post".into(), message: "PinPostRequest".into(), ..Command::default() },
+        ];
+        Contract { methods: vec![method], commands }
     }
 
     #[track_caller]

@@ -24,7 +24,6 @@ pub const OPERATOR_KEY_FILE: &str = "operator.key";
 const MAX_AGE_MS: i64 = 60_000;
 
 /// Returns the subject for a proof of an operator's name.
-#[must_use]
 pub fn operator_subject(name: &str) -> String {
     format!("operator:{name}")
 }
@@ -41,32 +40,27 @@ pub struct Prover([u8; blake3::KEY_LEN]);
 
 impl Prover {
     /// Creates a prover with the given key.
-    #[must_use]
     pub fn new(key: [u8; blake3::KEY_LEN]) -> Self {
         Self(key)
     }
 
     /// Parses the contents of a key file: 64 hex digits.
-    #[must_use]
     pub fn from_hex(text: &str) -> Option<Self> {
         Some(Self(*blake3::Hash::from_hex(text.trim()).ok()?.as_bytes()))
     }
 
     /// Formats the key for a key file.
-    #[must_use]
     pub fn to_hex(&self) -> String {
         blake3::Hash::from_bytes(self.0).to_hex().to_string()
     }
 
     /// Creates a proof of `subject` for a call made at `now_ms`. The format is the time in milliseconds, a dot, and 64
     /// hex digits.
-    #[must_use]
     pub fn prove<Q: Call>(&self, request: &Q, subject: &str, now_ms: i64) -> String {
         self.prove_encoded(Q::PATH, &request.encode_to_vec(), subject, now_ms)
     }
 
     /// Creates a proof of `subject` for a request that is already encoded.
-    #[must_use]
     pub fn prove_encoded(&self, path: &str, request: &[u8], subject: &str, now_ms: i64) -> String {
         format!("{now_ms}.{}", self.mac(path, request, subject, now_ms).to_hex())
     }

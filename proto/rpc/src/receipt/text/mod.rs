@@ -32,12 +32,9 @@ pub enum ReceiptError {
 
 /// Builds and signs the receipt for a stored submission.
 pub fn sign(cluster_id: &str, submission: &Submission, key: &SigningKey) -> String {
-    let mut text = receipt_body(cluster_id, submission, &key.public().id());
+    let text = receipt_body(cluster_id, submission, &key.public().id());
     let signature = to_hex(key.sign(text.as_bytes()));
-    text.push_str(SIGNATURE);
-    text.push_str(&signature);
-    text.push('\n');
-    text
+    format!("{text}{SIGNATURE}{signature}\n")
 }
 
 /// Builds the part of the receipt that the signature covers, which is everything but the last line.
