@@ -166,13 +166,9 @@ mod tests {
         for id in 0..3 {
             inbox.push(Input::Read { id });
         }
-        let ids: Vec<u64> = inbox
-            .drain(Instant::now() + Duration::from_secs(5), NOTHING)
-            .0
-            .into_iter()
-            .map(|waiting| if let Input::Read { id } = waiting.input { id } else { panic!("not a read") })
-            .collect();
-        assert_eq!(ids, [0, 1, 2]);
+        let (waiting, _) = inbox.drain(Instant::now() + Duration::from_secs(5), NOTHING);
+        let inputs: Vec<_> = waiting.into_iter().map(|waiting| waiting.input).collect();
+        assert!(matches!(inputs[..], [Input::Read { id: 0 }, Input::Read { id: 1 }, Input::Read { id: 2 }]));
         assert!(inbox.drain(Instant::now(), NOTHING).0.is_empty());
     }
 

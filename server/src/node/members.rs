@@ -494,8 +494,9 @@ mod tests {
         ClusterChange { operator: String::new(), kind: Some(Kind::Enrol(enrol)) }
     }
 
-    fn enrolled_id(outcome: Outcome) -> Result<u64, String> {
-        match outcome.result.unwrap() {
+    /// Returns the node's id, or the refusal's message.
+    fn try_enrol(members: &mut Members, entry: EntryContext, incarnation: &str, token: u8) -> Result<u64, String> {
+        match members.apply(entry, enrol(incarnation, token)).result.unwrap() {
             outcome::Result::Response(bytes) => Ok(Enrolled::decode(&*bytes).unwrap().node_id),
             outcome::Result::Refusal(refusal) => Err(refusal.message),
         }
@@ -505,31 +506,31 @@ mod tests {
     fn retried_enrolment_returns_same_id() {
         let mut members = three_voters();
         members.apply(at(5, 0), token(7, 1));
-        assert_eq!(enrolled_id(members.apply(at(6, 1), enrol("d4", 7))), Ok(4));
+        assert_eq!(try_enrol(&mut members, at(6, 1), "d4", 7), Ok(4));
         assert_eq!(members.tokens()[0].uses_left, 0);
         assert_eq!(
-            enrolled_id(members.apply(at(7, 2 * HOUR_MS), enrol("d4", 7))),
+            try_enrol(&mut members, at(7, 2 * HOUR_MS), "d4", 7),
             Ok(4),
             "a retry succeeds with a spent, expired token"
         );
-        assert!(enrolled_id(members.apply(at(8, 2), enrol("d5", 7))).unwrap_err().contains("used up"));
+        assert!(try_enrol(&mut members, at(8, 2), "d5", 7).unwrap_err().contains("used up"));
         members.apply(at(9, 3), by_ada(Kind::Remove(4)));
-        assert!(enrolled_id(members.apply(at(10, 4), enrol("d4", 7))).unwrap_err().contains("was removed"));
+        assert!(try_enrol(&mut members, at(10, 4), "d4", 7).unwrap_err().contains("was removed"));
     }
 
     #[test]
     fn rejects_unknown_expired_and_revoked_tokens() {
         let mut members = three_voters();
         members.apply(at(5, 0), token(7, 2));
-        assert!(enrolled_id(members.apply(at(6, 1), enrol("d4", 8))).unwrap_err().contains("does not know"));
-        assert!(enrolled_id(members.apply(at(6, HOUR_MS), enrol("d4", 7))).unwrap_err().contains("expired"));
+        assert!(try_enrol(&mut members, at(6, 1), "d4", 8).unwrap_err().contains("does not know"));
+        assert!(try_enrol(&mut members, at(6, HOUR_MS), "d4", 7).unwrap_err().contains("expired"));
         assert_eq!(
-            enrolled_id(members.apply(at(7, HOUR_MS - 1), enrol("d4", 7))),
+            try_enrol(&mut members, at(7, HOUR_MS - 1), "d4", 7),
             Ok(4),
             "rejected requests don't use up the token"
         );
         members.apply(at(8, 2), by_ada(Kind::RevokeJoinToken(vec![7; 32])));
-        assert!(enrolled_id(members.apply(at(9, 3), enrol("d5", 7))).unwrap_err().contains("does not know"));
+        assert!(try_enrol(&mut members, at(9, 3), "d5", 7).unwrap_err().contains("does not know"));
         assert!(members.tokens().is_empty());
     }
 
@@ -543,8 +544,8 @@ mod tests {
         assert!(members.may_join("d4", &[7; 32], 3).unwrap_err().message.contains("was revoked"));
         members.apply(at(8, 3), token(8, 1));
         assert_eq!(members.may_join("d4", &[8; 32], 4), Ok(()), "the node can join with a new token");
-        assert_eq!(enrolled_id(members.apply(at(9, 4), enrol("d4", 8))), Ok(4));
-        assert!(enrolled_id(members.apply(at(10, 5), enrol("d5", 8))).unwrap_err().contains("used up"));
+        assert_eq!(try_enrol(&mut members, at(9, 4), "d4", 8), Ok(4));
+        assert!(try_enrol(&mut members, at(10, 5), "d5", 8).unwrap_err().contains("used up"));
     }
 
     /// Returns a cluster with token 7 for a runner, and token 8 for a node.
@@ -589,7 +590,7 @@ mod tests {
     #[test]
     fn join_token_rejects_wrong_kind_of_machine() {
         let mut members = with_runner_token();
-        assert!(enrolled_id(members.apply(at(7, 1), enrol("d4", 7))).unwrap_err().contains("lectern-runner join"));
+        assert!(try_enrol(&mut members, at(7, 1), "d4", 7).unwrap_err().contains("lectern-runner join"));
         assert!(redeem(&mut members, 7, WorkerKind::Tutor, 1, 1).contains("for a runner"));
         assert!(redeem(&mut members, 8, WorkerKind::Runner, 1, 1).contains("lectern-server join"));
         assert!(members.tokens().iter().all(|token| token.uses_left == 1));

@@ -223,16 +223,14 @@ mod tests {
     use super::*;
     use crate::node::node_status::Member;
 
+    fn notice_of(board: &StatusBoard, extra: &[&str]) -> String {
+        board.status(0, ClusterTime::default(), extra.iter().copied().map(str::to_owned)).self_.unwrap().notice
+    }
+
     #[test]
     fn extra_notices_require_a_leader() {
         let board = StatusBoard::new("c".into(), 1, Member::default());
-        let notice = || {
-            board
-                .status(0, ClusterTime::default(), ["it expires".to_owned(), "it was set".to_owned()])
-                .self_
-                .unwrap()
-                .notice
-        };
+        let notice = || notice_of(&board, &["it expires", "it was set"]);
         assert_eq!(notice(), "");
         let view = board.lock().replica.clone();
         board.set_replica(ReplicaView { leader: 2, ..view });
@@ -245,7 +243,7 @@ mod tests {
         board.set_peers([(1, Member::default()), (2, Member::default())].into());
         let view = board.lock().replica.clone();
         board.set_replica(ReplicaView { unmet: vec![1, 2], ..view });
-        let notice = || board.status(0, ClusterTime::default(), None).self_.unwrap().notice;
+        let notice = || notice_of(&board, &[]);
         board.peer_notice(1, "connection refused");
         assert!(notice().contains("node 1 has not accepted it; start them all"), "{}", notice());
         board.peer_notice(2, &format!("{REFUSED_PREFIX}node 3 has lost its disk"));
@@ -261,13 +259,13 @@ mod tests {
         }
         board.set_reachable_from(2, false);
         assert!(
-            board.is_reachable() && board.status(0, ClusterTime::default(), None).self_.unwrap().notice.is_empty(),
+            board.is_reachable() && notice_of(&board, &[]).is_empty(),
             "one peer's failure report causes no notice"
         );
         board.set_reachable_from(3, false);
         assert!(!board.is_reachable());
         board.stats().set_disk_space(DiskSpace { free: 1, total: 3, reserve: 2 });
-        let notice = board.status(0, ClusterTime::default(), None).self_.unwrap().notice;
+        let notice = notice_of(&board, &[]);
         assert!(notice.contains("client address n1:7600") && notice.contains("free some space"), "{notice}");
         board.peer_connected(3, false);
         assert!(board.is_reachable(), "a disconnected peer's report is ignored");
