@@ -99,33 +99,26 @@ impl Author {
     fn fill_field(&mut self, term: &Term, field: &FieldDescriptor) -> Option<Json> {
         let last_key = |table| Some(term.tables.range(table, &[], None, Order::Descending, 1).ok()?.pop()?.0);
         let last_id = |table| last_key(table).map(|key| json::bytes(&key[key.len() - ID_BYTES..]));
+        let parent = field.parent_message().name();
         Some(match (field.name(), field.kind()) {
-            ("course", _) if field.parent_message().name() == "SetCodes" => return None,
-            ("section", _) if field.parent_message().name() == "RemindStudentsRequest" => return None,
-            ("username", _) if field.parent_message().name() == "IssueAdminCodeRequest" => json!(ADMIN),
+            ("course", _) if parent == "SetCodes" => return None,
+            ("section", _) if parent == "RemindStudentsRequest" => return None,
+            ("username", _) if parent == "IssueAdminCodeRequest" => json!(ADMIN),
             ("subject" | "announcement_id", _) if self.dice.chance(40) => return None,
-            ("assignment", _)
-                if field.parent_message().name() == "CreateAnnouncementRequest" && self.dice.chance(50) =>
-            {
-                return None;
-            }
-            ("number", _) if field.parent_message().name() == "TakeTicketsRequest" => return None,
-            ("assignment" | "test", _)
-                if field.parent_message().name() == "JoinHelpQueueRequest" && self.dice.chance(30) =>
-            {
-                return None;
-            }
-            ("closes_at_ms", _) if field.parent_message().name() == "OpenHelpQueueRequest" => {
+            ("assignment", _) if parent == "CreateAnnouncementRequest" && self.dice.chance(50) => return None,
+            ("number", _) if parent == "TakeTicketsRequest" => return None,
+            ("assignment" | "test", _) if parent == "JoinHelpQueueRequest" && self.dice.chance(30) => return None,
+            ("closes_at_ms", _) if parent == "OpenHelpQueueRequest" => {
                 json!(term.now_ms + DAY_MS)
             }
             ("asked_of", _) => json!(AskedOf::Tutor as i32),
-            ("students", _) if field.parent_message().name() == "MessageStudentsRequest" => json!(self.focus.user),
+            ("students", _) if parent == "MessageStudentsRequest" => json!(self.focus.user),
             ("answers", _) => json!(1),
             ("message", Kind::Uint32) => json!(2),
             ("course", Kind::String) => json!(COURSE),
             ("assignment", Kind::String) => json!(self.focus.assignment),
             ("user", Kind::String) => json!(self.dice.pick(&[NAME, self.focus.user])),
-            ("user_id", Kind::String) if field.parent_message().name() == "IssueToken" => json!(term.ids.users["ada"]),
+            ("user_id", Kind::String) if parent == "IssueToken" => json!(term.ids.users["ada"]),
             ("user_id", Kind::String) => last_id(Table::Users)?,
             ("module_id", _) => last_id(Table::Modules)?,
             ("announcement_id", _) => last_id(Table::Announcements)?,

@@ -99,10 +99,7 @@ fn scoring(event: &Event<'_>, judge: &mut Judge<'_>) -> Option<()> {
     }
 
     (attempt > 0 || team.len() == 1).then_some(())?;
-    let counted = |cell| {
-        let number = client::counted(before, cell);
-        before.attempts(cell).into_iter().find(|it| it.attempt == number).map(|it| it.submission_id)
-    };
+    let counted = |cell| super::teams::counted(before, cell).map(|it| it.submission_id);
     let has_parted = team.iter().any(|user| counted(Cell { assignment, user }) != counted(cell));
     if judge.except(has_parted, "former teammates may have gone on with other work") {
         return None;

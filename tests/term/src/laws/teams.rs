@@ -22,7 +22,7 @@ pub(super) const CHECKS: &[(Law, Check)] = &[
     (Law::EqualRoutes, Check::effect(100, "new teams before or after the last criterion", half_marked)),
 ];
 
-fn counted(term: &Term, cell: Cell) -> Option<SubmissionRecord> {
+pub(super) fn counted(term: &Term, cell: Cell) -> Option<SubmissionRecord> {
     let number = client::counted(term, cell);
     term.attempts(cell).into_iter().find(|it| it.attempt == number)
 }
