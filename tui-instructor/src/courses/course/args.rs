@@ -44,19 +44,7 @@ pub enum CourseCommand {
     ///
     /// Its short name becomes free again. If the course has students' work, use `course complete` instead, or pass
     /// --with-work.
-    Delete {
-        /// The course, such as `cs101`.
-        course: CourseArg,
-        /// Also delete the students' work and grades of a completed course (administrators).
-        #[arg(long)]
-        with_work: bool,
-        /// Only show what would be deleted.
-        #[arg(long)]
-        preview: bool,
-        /// Don't ask for confirmation.
-        #[arg(long)]
-        yes: bool,
-    },
+    Delete(DeleteCourseArgs),
     /// List courses.
     List {
         /// List all courses on the server (administrators).
@@ -177,6 +165,22 @@ pub struct UpdateCourseArgs {
     /// Whether to preview the change, and whether posted grades may fall.
     #[command(flatten)]
     pub consent: crate::rule_change::args::ConsentArgs,
+}
+
+/// The arguments of `course delete`.
+#[derive(Args, Debug)]
+pub struct DeleteCourseArgs {
+    /// The course, such as `cs101`.
+    pub course: CourseArg,
+    /// Also delete the students' work and grades of a completed course (administrators).
+    #[arg(long)]
+    pub with_work: bool,
+    /// Only show what would be deleted.
+    #[arg(long)]
+    pub preview: bool,
+    /// Don't ask for confirmation.
+    #[arg(long)]
+    pub yes: bool,
 }
 
 /// The arguments of `course retention`.

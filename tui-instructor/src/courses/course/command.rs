@@ -11,7 +11,7 @@ use lectern_proto::v1;
 use serde_json::json;
 
 use super::{Create, SetState, retention, time_zone};
-use crate::courses::course::args::{CourseCommand, CreateCourseArgs, UpdateCourseArgs};
+use crate::courses::course::args::{CourseCommand, CreateCourseArgs, DeleteCourseArgs, UpdateCourseArgs};
 use crate::courses::folder;
 use crate::courses::folder::convert;
 use crate::results::final_grades;
@@ -34,9 +34,7 @@ pub async fn run(command: CourseCommand, session: &Session) -> Result<()> {
             }
             Ok(())
         }
-        CourseCommand::Delete { course, with_work, preview, yes } => {
-            delete(&course, DeleteOptions { with_work, preview, yes }, session).await
-        }
+        CourseCommand::Delete(args) => delete(args, session).await,
         CourseCommand::Convert(args) => convert::run(&args, session),
         CourseCommand::Retention(args) => retention::run(args, session).await,
         CourseCommand::List { all, term } => course::list(all, term, session).await,
@@ -108,31 +106,25 @@ async fn set_state(course: &CourseArg, state: v1::CourseState, session: &Session
     })
 }
 
-struct DeleteOptions {
-    with_work: bool,
-    preview: bool,
-    yes: bool,
-}
-
 /// Deletes a course. Deletion can't be undone, so the user must confirm by typing the course's short name, unless
 /// `--yes` was given.
-async fn delete(course: &CourseArg, options: DeleteOptions, session: &Session) -> Result<()> {
-    let found = course::get(course, session).await?;
+async fn delete(args: DeleteCourseArgs, session: &Session) -> Result<()> {
+    let found = course::get(&args.course, session).await?;
     let (slug, title) = (found.slug, text::clean(&found.title));
     let mut question = format!("Delete {slug} ({title}) permanently, with its materials, assignments and threads?");
-    if options.preview || options.with_work {
+    if args.preview || args.with_work {
         let preview = session.call(v1::PreviewDeletionRequest::of(&slug)).await?;
         let work = retention::describe_course_work(&preview);
-        if options.preview {
+        if args.preview {
             let value = deleted_work::preview_json(&preview);
             return session.show(value, || format!("{slug} has {work}, and grades.\n{}", deleted_work::BACKUPS_NOTICE));
         }
         question = format!("Delete {slug} ({title}) permanently, with {work}, and all grades?");
     }
-    if !options.yes && !input::confirm_name(&question, &slug)? {
+    if !args.yes && !input::confirm_name(&question, &slug)? {
         return session.show(json!({"deleted": false}), || "Nothing was changed.".into());
     }
-    SetState { course: found.course_id, state: v1::CourseState::Deleted, with_work: options.with_work }
+    SetState { course: found.course_id, state: v1::CourseState::Deleted, with_work: args.with_work }
         .apply(session)
         .await?;
     session.show(json!({"deleted": true, "course": slug}), || format!("Deleted {slug}."))

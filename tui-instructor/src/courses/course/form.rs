@@ -4,6 +4,7 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use lectern_course::settings::update_course_request;
 use lectern_frontend::features::courses::course::describe_storage;
+use lectern_frontend::session::args::CourseArg;
 use lectern_proto::v1;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
@@ -70,7 +71,7 @@ pub fn copy(from: &str, title: &str) -> FormScreen {
         Field::text("title", "Title").required().value(title),
         Field::toggle("announcements", "Announce again"),
     ]);
-    let from = from.to_owned();
+    let from = CourseArg::new(from);
     FormScreen::new(format!("Copy of {from}"), "the copy", form, move |form| {
         Ok(import::preview(PreviewCopy(CopyOptions {
             from: from.clone(),
@@ -79,7 +80,9 @@ pub fn copy(from: &str, title: &str) -> FormScreen {
             term: form.text("term"),
             title: Some(form.text("title")),
             announcements: form.toggle("announcements"),
-            ..CopyOptions::default()
+            shift: None,
+            instructor: String::new(),
+            add: false,
         })))
     })
     .note("The earliest date of the course moves to the first date, and all others with it. Often it is when homework 1 opens.")

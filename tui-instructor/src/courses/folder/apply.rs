@@ -38,9 +38,8 @@ pub async fn check(dir: &Path, session: &Session) -> Result<()> {
     add_reminders(dir, &mut directory.folder)?;
 
     let course = &directory.folder.course;
-    let slugs: BTreeSet<String> = course.checkers.iter().map(|checker| checker.assignment.clone()).collect();
     let mut files = directory.files()?;
-    engine::check_tests(course, &slugs, &mut files, session).await?;
+    engine::check_tests(course, |_| true, &mut files, session).await?;
     Box::pin(screening::clear(course, &Live::empty(course)?, &mut files, session)).await?;
     directory.warn(session);
     let (slug, contents) = (&course.about.slug, report::contents(&Parts::of(course).map_err(invalid)?));
@@ -79,7 +78,7 @@ pub async fn apply(args: &ApplyCourseArgs, session: &Session) -> Result<()> {
     let shown = review.describe(&args.plan, if is_first { Extent::Summary } else { Extent::Full });
     let slug = review.wanted.course.about.slug.clone();
     let (mut value, has_changes) = (review.to_json(&args.plan, true), review.has_changes());
-    if !session.is_json() && (has_changes || review.has_conflicts(folder)) {
+    if !session.is_json() && (has_changes || !review.sorted(folder).conflicts.is_empty()) {
         output::verbatim(&format!("{shown}\n"));
     }
     warn(&review.warnings, session);
@@ -136,8 +135,8 @@ pub async fn apply(args: &ApplyCourseArgs, session: &Session) -> Result<()> {
     if directory.follows_git {
         base.set_follows_git();
     }
-    super::with_listener(session, async |listener| {
-        Box::pin(review.comparison.run(&review.wanted, &review.plan, &mut files, listener, session)).await
+    super::with_progress(session, async |progress| {
+        Box::pin(review.comparison.run(&review.wanted, &review.plan, &mut files, progress, session)).await
     })
     .await?;
     if !review.wanted.pulled.is_empty() && review.sorted(folder).kept.is_empty() {
@@ -318,8 +317,7 @@ impl Review {
         let warnings = directory.folder.hidden_notes(&live.course);
         let pulled = Pulled::new(&args.folder.dir, &live.course_id, session);
         let wanted = Wanted { pulled: pulled.read()?, ..directory.wanted(Some(&slug)) };
-        let base = live.base.clone().unwrap_or_default();
-        let mut comparison = Comparison::new(&wanted, live, base)?;
+        let mut comparison = Comparison::new(&wanted, live)?;
         // A folder that two machines share may have been edited back on purpose, so its owner decides.
         let made_elsewhere = match SyncFile::new(&args.folder.dir, &comparison.live, session) {
             Some(file) => file.attribute(&mut comparison, Side::Both)?,
@@ -337,7 +335,7 @@ impl Review {
         let chosen = if sorted.conflicts.is_empty() { sorted.changes } else { Vec::new() };
         directory.require_acceptable(&args.folder.dir, |part| is_new || chosen.iter().any(|it| it.part == *part))?;
         let mut plan = comparison.plan(&wanted, &chosen, options, files, session).await?;
-        engine::check_tests(&wanted.course, &plan.uploaded_tests(), files, session).await?;
+        engine::check_tests(&wanted.course, |slug| plan.uploads_tests(slug), files, session).await?;
 
         let writes: Vec<Request> = plan.steps.iter().filter_map(Step::to_rule_change).collect();
         let size = |write: &Request| if let Request::CreateItems(it) = write { it.items.len() } else { 1 };
@@ -385,10 +383,6 @@ impl Review {
 
     fn has_changes(&self) -> bool {
         self.is_new || !self.plan.steps.is_empty()
-    }
-
-    fn has_conflicts(&self, args: &FolderArgs) -> bool {
-        !self.sorted(args).conflicts.is_empty()
     }
 
     fn to_json(&self, args: &PlanCourseArgs, applied: bool) -> Value {

@@ -132,6 +132,17 @@ pub struct ImportCourseArgs {
 /// The arguments of `course copy`.
 #[derive(Args, Debug)]
 pub struct CopyCourseArgs {
+    /// What to copy.
+    #[command(flatten)]
+    pub options: CopyOptions,
+    /// Only show what would be copied, and the new dates.
+    #[arg(long)]
+    pub preview: bool,
+}
+
+/// The course to copy, and how its copy differs.
+#[derive(Args, Clone, Debug, PartialEq, Eq)]
+pub struct CopyOptions {
     /// The course to copy, such as `cs101`.
     pub from: CourseArg,
     /// The new course's short name, such as `cs101-s27`.
@@ -157,7 +168,4 @@ pub struct CopyCourseArgs {
     /// Add missing content to an existing course.
     #[arg(long)]
     pub add: bool,
-    /// Only show what would be copied, and the new dates.
-    #[arg(long)]
-    pub preview: bool,
 }

@@ -4,41 +4,26 @@ use std::collections::BTreeSet;
 
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
+use lectern_client::OnProgress;
 use lectern_course::{Course, Parts, Shift, first_date, normalize};
 use lectern_frontend::features::json;
+use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::session::{Change, Error, Query, Result, Session};
 use lectern_frontend::text;
 use lectern_frontend::text::table::{cut, keep};
 use lectern_proto::v1;
 use serde_json::{Value, json};
 
-use super::args::CopyCourseArgs;
+use super::args::{CopyCourseArgs, CopyOptions};
 use super::create::{self, CreateOptions, IfExisting, Outcome};
 use super::engine::Wanted;
 use super::files::Files;
 use super::first_day::FirstDay;
+use super::journal::Journal;
 use super::live::Live;
-use super::{Listener, invalid, screening};
+use super::{invalid, screening};
 use crate::ui::dates;
 use crate::ui::import::Preview;
-
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct CopyOptions {
-    pub from: String,
-    pub to: String,
-    /// The new day for the course's earliest date, such as `2027-04-12`. All other dates move by the same amount.
-    pub start: Option<String>,
-    /// How far to move all dates, such as `26w`. Only used if `start` is `None`.
-    pub shift: Option<String>,
-    /// The new course's title. `None` keeps the original title.
-    pub title: Option<String>,
-    pub term: String,
-    /// The new course's instructor. If empty, the caller becomes the instructor.
-    pub instructor: String,
-    pub announcements: bool,
-    /// Whether to add the missing parts if a course with the new slug already exists.
-    pub add: bool,
-}
 
 /// An assignment's due date in the original course and in the copy.
 struct DueDateChange {
@@ -58,23 +43,12 @@ struct Summary {
 }
 
 pub async fn run(args: &CopyCourseArgs, session: &Session) -> Result<()> {
-    let options = CopyOptions {
-        from: args.from.to_string(),
-        to: args.to.clone(),
-        start: args.start.clone(),
-        shift: args.shift.clone(),
-        title: args.title.clone(),
-        term: args.term.clone(),
-        instructor: args.instructor.clone(),
-        announcements: args.announcements,
-        add: args.add,
-    };
-    let (summary, made) =
-        if args.preview { dry_run(&options, session).await? } else { copy(&options, session).await? };
+    let options = &args.options;
+    let (summary, made) = if args.preview { dry_run(options, session).await? } else { copy(options, session).await? };
     show(args, &summary, &made, session)?;
 
     for (quiz, warning) in &summary.lost_regrades {
-        session.note(&format!("warning: {}/{quiz}: {warning}.", args.from));
+        session.note(&format!("warning: {}/{quiz}: {warning}.", options.from));
     }
     Ok(())
 }
@@ -82,8 +56,7 @@ pub async fn run(args: &CopyCourseArgs, session: &Session) -> Result<()> {
 /// Works out the new due dates, and which parts of the course a copy would create. Changes nothing.
 async fn dry_run(options: &CopyOptions, session: &Session) -> Result<(Summary, Outcome)> {
     let (source, wanted, _, summary) = prepare(options, session).await?;
-    let (seed, quiet) = (seed(&source, options), Listener { note: &|_| {}, progress: &|_| {} });
-    let made = create::preview(&create_options(options, &seed, quiet), &wanted, session).await?;
+    let made = create::preview(&create_options(options, &source, &wanted, session), &wanted, session).await?;
     Ok((summary, made))
 }
 
@@ -142,19 +115,18 @@ impl Change for CopyOptions {
 }
 
 async fn copy(options: &CopyOptions, session: &Session) -> Result<(Summary, Outcome)> {
-    super::with_listener(session, async |listener| copy_with_listener(options, listener, session).await).await
+    super::with_progress(session, async |progress| copy_with_progress(options, progress, session).await).await
 }
 
-async fn copy_with_listener(
+async fn copy_with_progress(
     options: &CopyOptions,
-    listener: Listener<'_>,
+    progress: OnProgress<'_>,
     session: &Session,
 ) -> Result<(Summary, Outcome)> {
     let (source, wanted, mut files, summary) = prepare(options, session).await?;
-    let seed = seed(&source, options);
-    let how = create_options(options, &seed, listener);
+    let how = create_options(options, &source, &wanted, session);
     let before = create::course(&how, &wanted.course, session).await?;
-    let made = Box::pin(create::contents(&how, before, &wanted, &mut files, session)).await?;
+    let made = Box::pin(create::contents(&how, before, &wanted, &mut files, progress, session)).await?;
     // With `--add`, the course may have grades that depend on its own bindings.
     if !options.add {
         let request = v1::UpdateCourseRequest {
@@ -172,11 +144,7 @@ async fn copy_with_listener(
 
 /// Copies the answers that the staff attached to an assignment's tests. Keeps those that the copy already has.
 async fn copy_test_answers(options: &CopyOptions, assignment: &str, session: &Session) -> Result<()> {
-    let list = |course: &str| v1::ListTestAnswersRequest {
-        course: course.into(),
-        assignment: assignment.into(),
-        ..Default::default()
-    };
+    let list = |course: &str| AssignmentRef::new(course, assignment).request::<v1::ListTestAnswersRequest>();
     let mut answers = session.call(list(&options.from)).await?.answers;
     if answers.is_empty() {
         return Ok(());
@@ -197,15 +165,17 @@ async fn copy_test_answers(options: &CopyOptions, assignment: &str, session: &Se
     Ok(())
 }
 
-/// Returns a string that identifies this copy, so that an interrupted run can be resumed. The string includes the start
-/// date and the shift, because these two options determined the dates of the parts already created.
-fn seed(source: &Live, options: &CopyOptions) -> String {
-    format!("copy of {}, {:?}, {:?}", source.course_id, options.start, options.shift)
-}
-
-fn create_options<'a>(options: &'a CopyOptions, seed: &'a str, listener: Listener<'a>) -> CreateOptions<'a> {
+fn create_options<'a>(
+    options: &'a CopyOptions,
+    source: &Live,
+    wanted: &Wanted,
+    session: &Session,
+) -> CreateOptions<'a> {
+    // An interrupted run is resumed only with the same start and shift, which gave the created parts their dates.
+    let seed = format!("copy of {}, {:?}, {:?}", source.course_id, options.start, options.shift);
+    let journal = Journal::new(&wanted.course.about.slug, seed.as_bytes(), session);
     let existing = if options.add { IfExisting::Add } else { IfExisting::Refuse };
-    CreateOptions { instructor: &options.instructor, existing, seed: seed.as_bytes(), listener }
+    CreateOptions { instructor: &options.instructor, existing, journal }
 }
 
 /// Shifts the course's dates and applies the other options. Returns the changed course and its time zone.
@@ -294,7 +264,7 @@ fn show(args: &CopyCourseArgs, summary: &Summary, outcome: &Outcome, session: &S
     let Summary { due, zone, first_day, .. } = summary;
     let date = |due: &DueDateChange| json!({"assignment": due.assignment, "due_at_before": json::time(due.before), "due_at": json::time(due.after)});
     let value = json!({
-        "from": args.from.to_string(), "course": args.to, "preview": args.preview, "made": outcome.made,
+        "from": args.options.from.to_string(), "course": args.options.to, "preview": args.preview, "made": outcome.made,
         "differences": outcome.differences_json, "first_day": first_day.to_json(),
         "assignments": due.iter().map(date).collect::<Value>(),
     });
@@ -304,7 +274,7 @@ fn show(args: &CopyCourseArgs, summary: &Summary, outcome: &Outcome, session: &S
         });
         let columns = [keep("assignment"), cut("title"), keep("was due"), keep("is due")];
         let table = text::table(&columns, rows, "The course has no assignments.");
-        let (to, made) = (&args.to, outcome.made.join(", "));
+        let (to, made) = (&args.options.to, outcome.made.join(", "));
         let end = match (made.is_empty(), args.preview) {
             (true, _) => format!("{to}: nothing to copy."),
             (false, true) => format!("Nothing was created yet. The copy would have {made}."),

@@ -1,14 +1,13 @@
 //! Creates a course for `course load`, `course import` and `course copy`, or adds missing parts (assignments, modules
 //! and so on) to an existing course. Existing parts are not changed.
 
-use lectern_client::Reason;
+use lectern_client::{OnProgress, Reason};
 use lectern_course::merge::{Detail, Difference, Side, is_set_after_creation};
 use lectern_course::{Course, Kind};
 use lectern_frontend::session::{Error, Result, Session};
 use lectern_proto::v1;
 use serde_json::Value;
 
-use super::Listener;
 use super::engine::{Comparison, Wanted};
 use super::files::Files;
 use super::journal::{self, ExistingCourse, Journal};
@@ -21,10 +20,8 @@ pub struct CreateOptions<'a> {
     pub instructor: &'a str,
     /// What to do if an unrelated course already has the same slug.
     pub existing: IfExisting,
-    /// Identifies the input that the course is created from. If an earlier run with the same seed was interrupted, this
-    /// run resumes it.
-    pub seed: &'a [u8],
-    pub listener: Listener<'a>,
+    /// The record of earlier runs with the same input. If one of them was interrupted, this run resumes it.
+    pub journal: Journal,
 }
 
 /// What to do if the course already exists, and wasn't created by an earlier run of the same command.
@@ -81,7 +78,7 @@ pub async fn check_rights(wanted: &Course, instructor: &str, exists: bool, sessi
 /// run of this command created it.
 async fn check(options: &CreateOptions<'_>, wanted: &Course, session: &Session) -> Result<ExistingCourse> {
     let slug = &wanted.about.slug;
-    let existing = Journal::new(slug, options.seed, session).check_existing(slug, session).await?;
+    let existing = options.journal.check_existing(slug, session).await?;
     if existing == ExistingCourse::Other && options.existing == IfExisting::Refuse {
         return Err(slug_taken_error(slug));
     }
@@ -103,24 +100,22 @@ pub async fn preview(options: &CreateOptions<'_>, wanted: &Wanted, session: &Ses
         ExistingCourse::Nothing => Live::empty(&wanted.course)?,
         ExistingCourse::Ours | ExistingCourse::Other => read(options, before, wanted, session).await?,
     };
-    let comparison = compare(wanted, live)?;
-    Ok(outcome(before, &comparison))
+    Ok(outcome(before, &Comparison::new(wanted, live)?))
 }
 
 /// Creates an empty, unpublished course, unless it already exists. Returns whether it existed, and if so, whether an
 /// earlier run of this command created it.
 pub async fn course(options: &CreateOptions<'_>, wanted: &Course, session: &Session) -> Result<ExistingCourse> {
     let (slug, before) = (&wanted.about.slug, check(options, wanted, session).await?);
-    if before != ExistingCourse::Other {
-        let journal = Journal::new(slug, options.seed, session);
-        if journal.create(request(wanted, options.instructor), session).await?.is_some() {
-            return Ok(before);
-        }
+    if before != ExistingCourse::Other
+        && options.journal.create(request(wanted, options.instructor), session).await?.is_some()
+    {
+        return Ok(before);
     }
     if options.existing == IfExisting::Refuse {
         return Err(slug_taken_error(slug));
     }
-    (options.listener.note)(&format!("{slug} exists already; adding what is missing"));
+    session.note(&format!("{slug} exists already; adding what is missing"));
     Ok(ExistingCourse::Other)
 }
 
@@ -131,22 +126,18 @@ pub async fn contents(
     before: ExistingCourse,
     wanted: &Wanted,
     files: &mut Files,
+    progress: OnProgress<'_>,
     session: &Session,
 ) -> Result<Outcome> {
-    let comparison = compare(wanted, read(options, before, wanted, session).await?)?;
+    let comparison = Comparison::new(wanted, read(options, before, wanted, session).await?)?;
     let plan = comparison.plan(wanted, &split(before, &comparison).0, Options::default(), files, session).await?;
-    Box::pin(comparison.run(wanted, &plan, files, options.listener, session)).await?;
+    Box::pin(comparison.run(wanted, &plan, files, progress, session)).await?;
     Ok(outcome(before, &comparison))
 }
 
 async fn read(options: &CreateOptions<'_>, before: ExistingCourse, wanted: &Wanted, session: &Session) -> Result<Live> {
     let with_base = before != ExistingCourse::Other || options.existing == IfExisting::AddOwn;
     Box::pin(Live::read(&wanted.course.about.slug, &wanted.course, with_base, session)).await
-}
-
-fn compare(wanted: &Wanted, live: Live) -> Result<Comparison> {
-    let base = live.base.clone().unwrap_or_default();
-    Comparison::new(wanted, live, base)
 }
 
 /// Returns the differences to apply, and the differences to only report. The former create a part of the course, or

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeSet;
 
-use lectern_client::Reason;
+use lectern_client::{OnProgress, Reason};
 use lectern_course::merge::{self, Detail, Difference, History, Side};
 use lectern_course::{Base, Course, Fault, Kind, NEVER, PartId, Parts, normalize};
 use lectern_frontend::files::scratch::Scratch;
@@ -16,7 +16,7 @@ use super::files::Files;
 use super::live::{Live, save_base};
 use super::sources::{self, SourceTests};
 use super::steps::{self, Options, Step};
-use super::{Listener, invalid, screening, send};
+use super::{invalid, screening, send};
 use crate::gate::Pass;
 
 /// The field with a material's release date.
@@ -60,9 +60,9 @@ pub struct Plan {
 }
 
 impl Comparison {
-    /// Compares the desired course with the course on the server. `base` is the merge base, which records each field as
-    /// it was last applied. If the server stores none, the caller passes a substitute, such as an empty one.
-    pub fn new(wanted: &Wanted, live: Live, mut base: Base) -> Result<Self> {
+    /// Compares the desired course with the course on the server. If no merge base was read, an empty one is used.
+    pub fn new(wanted: &Wanted, live: Live) -> Result<Self> {
+        let mut base = live.base.clone().unwrap_or_default();
         let mut parts = Parts::of(&wanted.course).map_err(invalid)?;
         merge::settle(&mut parts, &live.parts, &wanted.relative_dates);
         base.forget_replaced(&live.ids);
@@ -156,17 +156,17 @@ impl Comparison {
         wanted: &Wanted,
         plan: &Plan,
         files: &mut Files,
-        listener: Listener<'_>,
+        progress: OnProgress<'_>,
         session: &Session,
     ) -> Result<()> {
         Box::pin(sources::record(&plan.steps, files, false, session)).await?;
         let Some(stored) = &self.live.base else {
-            return send::run(plan, &self.live, files, listener, session).await;
+            return send::run(plan, &self.live, files, progress, session).await;
         };
         let (slug, mut begun) = (&wanted.course.about.slug, self.base.clone());
         begun.begin(&plan.target, &self.live.parts);
         save_base(slug, &begun, stored, session).await?;
-        let result = send::run(plan, &self.live, files, listener, session).await;
+        let result = send::run(plan, &self.live, files, progress, session).await;
         if result.as_ref().is_err_and(Error::is_transient) {
             return result;
         }
@@ -203,17 +203,17 @@ impl Comparison {
     }
 }
 
-/// Validates the test files of the assignments in `slugs`. Fails if a runner wouldn't be able to run them.
+/// Validates the test files of the assignments whose slugs are chosen. Fails if a runner couldn't run them.
 pub async fn check_tests(
     course: &Course,
-    slugs: &BTreeSet<String>,
+    is_chosen: impl Fn(&str) -> bool,
     files: &mut Files,
     session: &Session,
 ) -> Result<()> {
     let scratch = Scratch::new()?;
     let path = scratch.path().join("tests.zip");
     for checker in &course.checkers {
-        if !slugs.contains(&checker.assignment) {
+        if !is_chosen(&checker.assignment) {
             continue;
         }
         if let Some(source) = files.source_of(&checker.assignment, &checker.tests).cloned() {
@@ -233,9 +233,8 @@ pub async fn check_tests(
 }
 
 impl Plan {
-    /// Returns the slugs of the assignments whose tests the plan uploads.
-    pub fn uploaded_tests(&self) -> BTreeSet<String> {
-        let uploads = self.steps.iter().filter(|step| step.part.kind == Kind::Checker && step.files.is_some());
-        uploads.map(|step| step.part.key.clone()).collect()
+    /// Returns true if the plan uploads the tests of the assignment with this slug.
+    pub fn uploads_tests(&self, slug: &str) -> bool {
+        self.steps.iter().any(|step| step.part.kind == Kind::Checker && step.part.key == slug && step.files.is_some())
     }
 }

@@ -105,6 +105,15 @@ impl Files {
         Ok(content)
     }
 
+    /// Returns each file with its content.
+    pub async fn read_all(&mut self, files: &[StoredFile], session: &Session) -> Result<Vec<(StoredFile, Vec<u8>)>> {
+        let mut contents = Vec::new();
+        for file in files {
+            contents.push((file.clone(), self.read(file, session).await?));
+        }
+        Ok(contents)
+    }
+
     /// Extracts all files of a zip file to the scratch directory, so that the zip file is downloaded only once.
     fn unpack(&mut self, zip: &[u8]) -> std::io::Result<()> {
         bundles::unpack(zip, |file, content| {
@@ -123,10 +132,7 @@ impl Files {
 
     /// Writes a zip file with an assignment's tests to `path`. Fails if runners can't run them.
     pub async fn bundle(&mut self, tests: &[StoredFile], path: &Path, session: &Session) -> Result<Bundle> {
-        let mut contents = Vec::new();
-        for file in tests {
-            contents.push((file.clone(), self.read(file, session).await?));
-        }
+        let contents = self.read_all(tests, session).await?;
         bundles::pack(&contents, path).map_err(|error| Error::io(path, error))?;
         // The temporary path would mean nothing to the user.
         let shown = path.display().to_string();

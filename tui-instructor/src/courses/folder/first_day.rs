@@ -9,7 +9,6 @@ use super::live::Live;
 use crate::gate::Objection;
 
 /// The modules, materials and assignments of a copy that have no date to shift.
-#[derive(Default)]
 pub struct FirstDay {
     /// Those that staff released by hand in the original, and that are hidden again.
     hidden: Vec<PartId>,
@@ -22,13 +21,8 @@ pub struct FirstDay {
 impl FirstDay {
     /// Hides the parts of `copy` that were released by hand in `source`, and lists what stays visible.
     pub fn prepare(copy: &mut Course, source: &Live, withheld: Vec<(String, Objection)>) -> Self {
-        let mut day = Self { withheld, ..Self::default() };
-        let modules = copy.modules.iter_mut().map(|it| (PartId::new(Kind::Module, &it.key), &mut it.release_at));
-        let materials = copy.materials.iter_mut().map(|it| (PartId::new(Kind::Material, &it.slug), &mut it.release_at));
-        for (part, release_at) in modules.chain(materials).filter(|(part, _)| source.released_by_hand.contains(part)) {
-            *release_at = Some(NEVER);
-            day.hidden.push(part);
-        }
+        let hidden = hide_again(copy, |part| source.released_by_hand.contains(part));
+        let mut day = Self { hidden, visible: Vec::new(), withheld };
         let is_copied = |text: &String| !text.starts_with("announcement/") || !copy.announcements.is_empty();
         let with_text: BTreeSet<&String> =
             source.used_by.iter().filter(|(_, texts)| texts.iter().any(is_copied)).map(|(slug, _)| slug).collect();
@@ -77,6 +71,18 @@ impl FirstDay {
         }
         paragraphs
     }
+}
+
+/// Hides the modules and materials that staff released by hand last time, and returns them.
+pub fn hide_again(course: &mut Course, was_released: impl Fn(&PartId) -> bool) -> Vec<PartId> {
+    let modules = course.modules.iter_mut().map(|it| (PartId::new(Kind::Module, &it.key), &mut it.release_at));
+    let materials = course.materials.iter_mut().map(|it| (PartId::new(Kind::Material, &it.slug), &mut it.release_at));
+    let mut hidden = Vec::new();
+    for (part, release_at) in modules.chain(materials).filter(|(part, _)| was_released(part)) {
+        *release_at = Some(NEVER);
+        hidden.push(part);
+    }
+    hidden
 }
 
 fn describe_one(objection: &Objection) -> String {

@@ -4,7 +4,7 @@
 use std::fs::File;
 use std::io::BufReader;
 
-use lectern_course::{Archive, Kind, NEVER, PartId, Parts};
+use lectern_course::{Archive, Parts};
 use lectern_frontend::session::{Error, Result, Session};
 use serde_json::json;
 
@@ -12,7 +12,8 @@ use super::args::ImportCourseArgs;
 use super::create::{self, CreateOptions, IfExisting};
 use super::engine::Wanted;
 use super::files::Files;
-use super::first_day::{describe_withheld, withheld_json};
+use super::first_day::{describe_withheld, hide_again, withheld_json};
+use super::journal::Journal;
 use super::live::Live;
 use super::{invalid, report, screening};
 
@@ -41,23 +42,18 @@ pub async fn run(args: &ImportCourseArgs, session: &Session) -> Result<()> {
         course.about.slug.clone_from(slug);
     }
 
-    let modules = course.modules.iter_mut().map(|it| (PartId::new(Kind::Module, &it.key), &mut it.release_at));
-    let materials = course.materials.iter_mut().map(|it| (PartId::new(Kind::Material, &it.slug), &mut it.release_at));
-    let mut hidden = Vec::new();
-    for (part, release_at) in modules.chain(materials).filter(|(part, _)| archive.was_released_by_hand(part)) {
-        *release_at = Some(NEVER);
-        hidden.push(part.key);
-    }
+    let hidden = hide_again(&mut course, |part| archive.was_released_by_hand(part));
+    let hidden: Vec<String> = hidden.into_iter().map(|part| part.key).collect();
 
-    let seed = archive.digest();
+    let journal = Journal::new(&course.about.slug, &archive.digest(), session);
     let mut files = Files::of_archive(archive)?;
     let withheld = Box::pin(screening::withhold(&mut course, &Live::default(), &mut files, session)).await?;
     let wanted = Wanted { course, ..Wanted::default() };
-    let outcome = super::with_listener(session, async |listener| {
-        let existing = if args.add { IfExisting::Add } else { IfExisting::Refuse };
-        let options = CreateOptions { instructor: args.instructor.as_str(), existing, seed: &seed, listener };
+    let existing = if args.add { IfExisting::Add } else { IfExisting::Refuse };
+    let options = CreateOptions { instructor: &args.instructor, existing, journal };
+    let outcome = super::with_progress(session, async |progress| {
         let before = create::course(&options, &wanted.course, session).await?;
-        create::contents(&options, before, &wanted, &mut files, session).await
+        create::contents(&options, before, &wanted, &mut files, progress, session).await
     })
     .await?;
     let slug = &wanted.course.about.slug;

@@ -1,6 +1,5 @@
 //! The `course load` subcommand, which creates a course from a folder, enrols its people and publishes it.
 
-use std::collections::BTreeSet;
 use std::path::{Component, Path};
 
 use lectern_course::Course;
@@ -38,9 +37,7 @@ pub async fn run(dir: &Path, session: &Session) -> Result<()> {
     warn(&directory.folder.hidden_notes(&on_server), session);
     let (wanted, people, mut files) = (directory.wanted(None), &directory.folder.people, directory.files()?);
     let slug = wanted.course.about.slug.clone();
-    let with_tests: BTreeSet<String> =
-        wanted.course.checkers.iter().map(|checker| checker.assignment.clone()).collect();
-    engine::check_tests(&wanted.course, &with_tests, &mut files, session).await?;
+    engine::check_tests(&wanted.course, |_| true, &mut files, session).await?;
     if on_server == Course::default() {
         // Otherwise a refusal would leave an empty course behind.
         Box::pin(screening::clear(&wanted.course, &Live::empty(&wanted.course)?, &mut files, session)).await?;
@@ -61,26 +58,25 @@ pub async fn run(dir: &Path, session: &Session) -> Result<()> {
         let imported = session.call(v1::ImportUsersRequest { csv, ..Default::default() }).await?;
         made.extend((imported.created > 0).then(|| text::count(imported.created, "account", "accounts")));
     }
-    let outcome = super::with_listener(session, async |listener| {
-        let (instructor, seed) = (people.instructor.as_str(), slug.as_bytes());
-        let options = CreateOptions { instructor, existing: IfExisting::AddOwn, seed, listener };
+    let outcome = super::with_progress(session, async |progress| {
+        let journal = Journal::new(&slug, slug.as_bytes(), session);
+        let options = CreateOptions { instructor: &people.instructor, existing: IfExisting::AddOwn, journal };
         let before = create::course(&options, &wanted.course, session).await?;
-        let journal = Journal::new(&slug, seed, session);
-        if before != ExistingCourse::Other && !journal.has_published()? {
+        if before != ExistingCourse::Other && !options.journal.has_published()? {
             let (course, state) = (slug.clone(), Some(v1::CourseState::Available.into()));
             session.call(v1::UpdateCourseRequest { course, state, ..Default::default() }).await?;
-            journal.set_published()?;
+            options.journal.set_published()?;
         }
         if let Some(enrollments_csv) = enrollments {
             let request = v1::ImportRosterRequest { course: slug.clone(), enrollments_csv, ..Default::default() };
             let enrolled = session.call(request).await?.enrolled;
             made.extend((enrolled > 0).then(|| text::count(enrolled, "enrolment", "enrolments")));
         }
-        let outcome = create::contents(&options, before, &wanted, &mut files, session).await?;
+        let outcome = create::contents(&options, before, &wanted, &mut files, progress, session).await?;
         if before != ExistingCourse::Other {
             // Mark the load as finished. Otherwise, if the staff later unpublish something, the next run would mistake
             // it for unfinished work.
-            journal.finish()?;
+            options.journal.finish()?;
         }
         Ok(outcome)
     })

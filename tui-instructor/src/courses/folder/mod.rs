@@ -40,7 +40,8 @@ mod steps;
 mod test_notes;
 
 pub use apply::{apply, check, plan};
-pub use copy::{CopyOptions, PreviewCopy, run as copy_command};
+pub use args::CopyOptions;
+pub use copy::{PreviewCopy, run as copy_command};
 pub use export::run as export;
 pub use import::run as import;
 pub use init::run as init;
@@ -51,17 +52,10 @@ pub use line_ends::write_git_attributes;
 pub use load::run as load;
 pub use pull::run as pull;
 
-/// Receives notes and the progress of uploads.
-#[derive(Clone, Copy)]
-struct Listener<'a> {
-    note: &'a (dyn Fn(&str) + Send + Sync),
-    progress: OnProgress<'a>,
-}
-
-/// Runs `work` with a listener that prints notes, and reports the progress of uploads to the terminal or the screen.
-async fn with_listener<T>(session: &Session, work: impl AsyncFnOnce(Listener<'_>) -> Result<T>) -> Result<T> {
+/// Runs `work`, and reports the progress of its uploads to the terminal or the screen.
+async fn with_progress<T>(session: &Session, work: impl AsyncFnOnce(OnProgress<'_>) -> Result<T>) -> Result<T> {
     let bar = Bar::of("Uploading", session);
-    let result = work(Listener { note: &|note| session.note(note), progress: &|progress| bar.update(progress) }).await;
+    let result = work(&|progress| bar.update(progress)).await;
     bar.finish();
     result
 }

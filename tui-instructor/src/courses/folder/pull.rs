@@ -111,8 +111,7 @@ async fn update(args: &PullCourseArgs, session: &Session) -> Result<()> {
     directory.follow(&live);
     let mut wanted = directory.wanted(Some(&slug));
     wanted.pulled = Pulled::new(dir, &live.course_id, session).read()?;
-    let base = live.base.clone().unwrap_or_default();
-    let mut comparison = Comparison::new(&wanted, live, base)?;
+    let mut comparison = Comparison::new(&wanted, live)?;
     let sync_file = SyncFile::new(dir, &comparison.live, session);
     if let Some(file) = &sync_file {
         file.attribute(&mut comparison, Side::Server)?;

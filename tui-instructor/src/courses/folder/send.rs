@@ -6,7 +6,7 @@ use std::path::Path;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use futures_util::future::join_all;
-use lectern_client::{Code, LocalFile, Reason};
+use lectern_client::{Code, LocalFile, OnProgress, Reason};
 use lectern_course::{Kind, StoredFile};
 use lectern_frontend::files::scratch::Scratch;
 use lectern_frontend::session::args::AssignmentRef;
@@ -14,7 +14,6 @@ use lectern_frontend::session::{Error, Result, Session};
 use lectern_proto::{PUBLIC_TESTS, v1};
 use tokio::sync::{Mutex, SetOnce};
 
-use super::Listener;
 use super::engine::Plan;
 use super::files::Files;
 use super::live::Live;
@@ -31,14 +30,16 @@ const NEEDS_APPROVAL: &str = "Nothing is tested until an administrator reads the
 /// Runs the steps, and returns the error of the first that fails. All steps before that one are completed.
 ///
 /// Independent steps run side by side only in an empty course that students can't see yet.
-pub async fn run(plan: &Plan, live: &Live, files: &mut Files, listener: Listener<'_>, session: &Session) -> Result<()> {
+pub async fn run(
+    plan: &Plan,
+    live: &Live,
+    files: &mut Files,
+    progress: OnProgress<'_>,
+    session: &Session,
+) -> Result<()> {
     let steps = &plan.steps;
-    let mut module_ids = BTreeMap::new();
-    for (part, id) in &live.ids {
-        if part.kind == Kind::Module {
-            module_ids.insert(part.key.clone(), id.clone());
-        }
-    }
+    let modules = live.ids.iter().filter(|(part, _)| part.kind == Kind::Module);
+    let module_ids = modules.map(|(part, id)| (part.key.clone(), id.clone())).collect();
     let sender = Sender {
         course: live.course.about.slug.clone(),
         is_published: live.is_published,
@@ -50,7 +51,7 @@ pub async fn run(plan: &Plan, live: &Live, files: &mut Files, listener: Listener
         test_notes: Mutex::default(),
         ended: std::iter::repeat_with(SetOnce::new).take(steps.len()).collect(),
         first_failed: AtomicUsize::new(usize::MAX),
-        listener,
+        progress,
         session,
     };
     let is_first = !live.is_published && live.course.materials.is_empty() && live.course.assignments.is_empty();
@@ -67,10 +68,10 @@ pub async fn run(plan: &Plan, live: &Live, files: &mut Files, listener: Listener
         Box::pin(trial::note_if_held(&AssignmentRef::new(&sender.course, &step.part.key), session)).await;
     }
     for note in sender.test_notes.lock().await.lines(&sender.course) {
-        (listener.note)(&note);
+        session.note(&note);
     }
     for note in sender.old_keys.lock().await.notes(&sender.course) {
-        (listener.note)(&note);
+        session.note(&note);
     }
     results.into_iter().collect()
 }
@@ -106,7 +107,7 @@ struct Sender<'a> {
     ended: Vec<SetOnce<()>>,
     /// The index of the first step that has failed. Later steps are skipped.
     first_failed: AtomicUsize,
-    listener: Listener<'a>,
+    progress: OnProgress<'a>,
     session: &'a Session,
 }
 
@@ -181,13 +182,13 @@ impl Sender<'_> {
             Box::pin(trial::note_if_held(&AssignmentRef::new(&self.course, &step.part.key), self.session)).await;
         }
         if let Some(note) = &step.note {
-            (self.listener.note)(note);
+            self.session.note(note);
         }
         Ok(())
     }
 
     async fn send(&self, step: &Step, write: Write) -> Result<()> {
-        let (session, note) = (self.session, self.listener.note);
+        let session = self.session;
         match write {
             Write::CreateModule(request) => {
                 let module = session.call(request).await?.module.unwrap_or_default();
@@ -212,12 +213,12 @@ impl Sender<'_> {
 
                 let rerun = autograding::get(&target, session).await?.rerun;
                 if let Some(text) = autograding::rerun_note(&target, rerun.as_ref()) {
-                    note(&text);
+                    session.note(&text);
                 }
             }
             Write::SetQuotas(request) => match session.call(request).await {
                 Err(error) if error.is_refused_for(Reason::WrongRole) => {
-                    note("the course keeps its storage for files; only an administrator can increase it");
+                    session.note("the course keeps its storage for files; only an administrator can increase it");
                 }
                 other => drop(other?),
             },
@@ -304,7 +305,7 @@ impl Sender<'_> {
 
     async fn upload(&self, local: &[LocalFile], files: &[StoredFile]) -> Result<String> {
         let declarations: Vec<v1::FileDeclaration> = files.iter().map(declaration).collect();
-        gate::upload_declared(&self.course, local, declarations, self.pass, self.listener.progress, self.session).await
+        gate::upload_declared(&self.course, local, declarations, self.pass, self.progress, self.session).await
     }
 }
 

@@ -70,17 +70,17 @@ impl SourceTests {
         let public_zip = source.is_public.then(|| scratch.path().join("public.zip"));
         let solution = (!source.solution.is_empty()).then(|| scratch.path().join("solution"));
 
-        let starter = read_all(&source.starter, files, session).await?;
+        let starter = files.read_all(&source.starter, session).await?;
         let code = starter.iter().filter(|(file, _)| text::languages::is_code(&file.name));
         let given: Vec<File> =
             code.map(|(file, content)| File { name: file.name.clone(), content: content.clone() }).collect();
-        let graded_files = read_all(&source.tests(), files, session).await?;
+        let graded_files = files.read_all(&source.tests(), session).await?;
         if let Some(zip) = &public_zip {
             pack(with_untested_lines(starter, &graded_files), zip)?;
         }
         pack(graded_files, &graded_zip)?;
         if let Some(folder) = &solution {
-            write_folder(&read_all(&source.solved_work(), files, session).await?, folder)?;
+            write_folder(&files.read_all(&source.solved_work(), session).await?, folder)?;
         }
 
         let project = ProjectArgs { run: source.run.clone(), build: source.build.clone(), ..ProjectArgs::default() };
@@ -163,14 +163,6 @@ fn in_terms_of_sources(text: &str) -> String {
 
     let reworded = REWORDINGS.iter().fold(text.to_owned(), |text, (old, new)| text.replace(old, new));
     reworded.trim_end().to_owned()
-}
-
-async fn read_all(list: &[StoredFile], files: &mut Files, session: &Session) -> Result<Vec<(StoredFile, Vec<u8>)>> {
-    let mut contents = Vec::new();
-    for file in list {
-        contents.push((file.clone(), files.read(file, session).await?));
-    }
-    Ok(contents)
 }
 
 /// Tells the `public` tests which folders the `graded` ones leave untested. The rest of their list may name secrets.
