@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use futures_util::future::try_join_all;
 use lectern_base::file_kind::{is_archive, names_solution};
 use lectern_frontend::features::coursework::transfer;
+use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::session::{Result, Session};
 use lectern_frontend::text;
 use lectern_proto::{CHECKER_SAMPLES, PUBLIC_TESTS, v1};
@@ -124,11 +125,7 @@ async fn last_closing(assignment: &v1::Assignment, session: &Session) -> Result<
 
 /// Returns the dates that sections have for an assignment. A TA may not be allowed to know them.
 pub async fn section_dates(assignment: &v1::Assignment, session: &Session) -> Result<Vec<v1::OverrideSettings>> {
-    let request = v1::ListOverridesRequest {
-        course: assignment.course_slug.clone(),
-        assignment: assignment.slug.clone(),
-        ..Default::default()
-    };
+    let request: v1::ListOverridesRequest = AssignmentRef::new(&assignment.course_slug, &assignment.slug).request();
     let extensions: Vec<v1::Override> = match session.list(request).await {
         Err(error) if error.is_permanent_refusal() => Vec::new(),
         extensions => extensions?,

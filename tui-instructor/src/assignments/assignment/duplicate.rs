@@ -19,6 +19,7 @@ use lectern_proto::v1;
 
 use super::attachments::Uploaded;
 use super::{Assignments, course_zone, create_with_settings};
+use crate::autograding;
 use crate::courses::course::is_only_assistant;
 use crate::gate::{self, File, Gate, Pass};
 
@@ -256,13 +257,9 @@ impl Template {
             let stored = quiz::get(source, session).await?.quiz.unwrap_or_default();
             quiz_settings = stored.settings.filter(|settings| !settings.entries.is_empty());
         }
-        let AssignmentRef { course, assignment } = source.clone();
-        let request = v1::GetCheckerRequest { course: course.clone(), assignment: assignment.clone() };
-        let checker = session.call(request).await?.checker;
+        let checker = autograding::get(source, session).await?.checker;
         let stored_tests = checker.clone().unwrap_or_default().files;
-        let request =
-            v1::ListOverridesRequest { course: course.clone(), assignment: assignment.clone(), ..Default::default() };
-        let mut section_extensions: Vec<v1::Override> = session.list(request).await?;
+        let mut section_extensions = session.list(source.request::<v1::ListOverridesRequest>()).await?;
         section_extensions.retain(|extension| !extension.section.is_empty());
         section_extensions.retain(|extension| recurring_settings(extension) != v1::OverrideSettings::default());
         let mut attachments = gate::download(&found.attachments, scratch, session).await?;
@@ -317,12 +314,10 @@ impl Template {
         let id = gate::upload(&copy.course, &copy.assignment, &self.attachments, self.pass, session).await?;
         create_with_settings(copy, settings, Uploaded { id, notes: self.notes.clone() }, session).await?;
         if !self.criteria.is_empty() {
-            let AssignmentRef { course, assignment } = copy.clone();
-            let criteria = self.criteria.clone();
-            session.call(v1::SetRubricRequest { course, assignment, criteria, ..Default::default() }).await?;
+            session.call(v1::SetRubricRequest { criteria: self.criteria.clone(), ..copy.request() }).await?;
         }
         if let Some(settings) = self.quiz.clone() {
-            crate::quizzes::quiz::set_initial_questions(copy, settings, false, session).await?;
+            session.call(crate::quizzes::quiz::set(copy, settings, 0, String::new())).await?;
         }
         if let Some(checker) = &self.checker {
             let upload_id = gate::upload(&copy.course, &copy.assignment, &self.test_files, self.pass, session).await?;

@@ -5,7 +5,6 @@ use std::path::Path;
 use lectern_frontend::bundle::Bundle;
 use lectern_frontend::features::coursework::transfer;
 use lectern_frontend::files::scratch::Scratch;
-use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::session::{Change, Error, Result, Session};
 use lectern_frontend::text::format;
 use lectern_proto::PUBLIC_TESTS;
@@ -121,9 +120,7 @@ impl WriteTests {
     /// Creates the change that gives an assignment these tests.
     pub(super) fn new(blueprint: &Blueprint, tests: Vec<IoTest>) -> Self {
         let before = blueprint.checker.clone().unwrap_or_default();
-        let AssignmentRef { course, assignment } = blueprint.hw();
-        let mut request =
-            v1::SetCheckerRequest { course, assignment, base_version: before.version, ..Default::default() };
+        let mut request = autograding::request(&blueprint.hw(), None, before.version, String::new());
         if tests.is_empty() {
             return Self { tests, request };
         }

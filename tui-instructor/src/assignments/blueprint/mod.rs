@@ -47,9 +47,8 @@ impl Query for Load {
         let hw = &self.0;
         let mut found = Blueprint { assignment: assignment::get(hw, session).await?, ..Blueprint::default() };
         if !quiz::is_quiz(&found.assignment) {
-            let AssignmentRef { course, assignment } = hw.clone();
             found.rubric = Rubric::of(hw).run(session).await?;
-            found.checker = session.call(v1::GetCheckerRequest { course, assignment }).await?.checker;
+            found.checker = session.call(hw.request::<v1::GetCheckerRequest>()).await?.checker;
             found.tests = io_tests::load(found.checker.as_ref(), session).await?;
             return Ok(found);
         }

@@ -35,8 +35,7 @@ impl Example {
         let load = |name: &str| dates::zone(if name.is_empty() { "UTC" } else { name });
         // If a zone is unknown, give no example and leave it to the server to report the error.
         let (Ok(old), Ok(new)) = (load(&old_zone), load(new_zone)) else { return Ok(None) };
-        let assignments =
-            session.list(v1::ListAssignmentsRequest { course: slug.to_string(), ..Default::default() }).await?;
+        let assignments = session.list(v1::ListAssignmentsRequest::of(slug)).await?;
         let mut dues: Vec<(i64, String)> =
             assignments.into_iter().filter_map(|it| Some((it.settings?.due_at_ms?, it.slug))).collect();
         let now_ms = text::now_ms();

@@ -76,8 +76,7 @@ async fn write(args: &ExportCourseArgs, found: &Live, path: &Path, session: &Ses
         archive.file(&files.read(&file, session).await?).map_err(invalid)?;
     }
     if args.people || args.work {
-        let people: Vec<v1::Enrollment> =
-            session.list(v1::ListEnrollmentsRequest { course: args.course.to_string(), ..Default::default() }).await?;
+        let people: Vec<v1::Enrollment> = session.list(v1::ListEnrollmentsRequest::of(&args.course)).await?;
         archive.record("people.json", &people.iter().map(json::enrollment).collect::<Value>()).map_err(invalid)?;
     }
     if args.work {
@@ -100,14 +99,8 @@ async fn add_submissions(archive: &mut Archive, course: &CourseArg, slug: &str, 
     // Work on paper has a grade but no attempt.
     for row in rows.iter().filter(|row| row.attempts > 0 || row.grade.is_some()) {
         let student = row.submitter.clone().unwrap_or_default();
-        let attempts: Vec<v1::Submission> = session
-            .list(v1::ListAttemptsRequest {
-                course: course.to_string(),
-                assignment: slug.into(),
-                user: student.user_id.clone(),
-                ..Default::default()
-            })
-            .await?;
+        let attempts: Vec<v1::Submission> =
+            session.list(v1::ListAttemptsRequest { user: student.user_id.clone(), ..name.request() }).await?;
         let feedback_files = row.grade.iter().flat_map(|grade| &grade.feedback_files);
         let stored: Vec<&v1::FileRef> =
             attempts.iter().flat_map(|attempt| &attempt.files).chain(feedback_files).collect();

@@ -14,14 +14,14 @@ use lectern_frontend::features::courses::course;
 use lectern_frontend::features::quizzes::quiz;
 use lectern_frontend::files::scratch::Scratch;
 use lectern_frontend::files::zip_file::is_zip;
-use lectern_frontend::session::args::CourseArg;
+use lectern_frontend::session::args::{AssignmentRef, CourseArg};
 use lectern_frontend::session::{Error, Result, Session};
 use lectern_proto::{DEFAULT_SECTION, PUBLIC_TESTS, v1};
 use serde_json::json;
 
 use super::files::{Files, Place, Places};
 use super::invalid;
-use crate::autograding::bundles;
+use crate::autograding::{self, bundles};
 
 /// The maximum page size of a list request. Also the maximum number of merge base entries to write in one call.
 const PAGE_SIZE: u32 = 500;
@@ -381,12 +381,7 @@ async fn read_materials(course: &str, session: &Session) -> Result<(Vec<v1::Modu
 async fn read_questions(course: &str, session: &Session) -> Result<Vec<v1::Item>> {
     let mut reads = Vec::new();
     for (archived, drafted) in [(false, false), (true, false), (false, true)] {
-        reads.push(session.list(v1::ListItemsRequest {
-            course: course.into(),
-            archived,
-            drafted,
-            ..Default::default()
-        }));
+        reads.push(session.list(v1::ListItemsRequest { archived, drafted, ..v1::ListItemsRequest::of(course) }));
     }
     let mut items: Vec<v1::Item> = try_join_all(reads).await?.into_iter().flatten().collect();
     items.sort_by_key(|item| item.number);
@@ -411,25 +406,19 @@ async fn read_base(slug: &str, is_wanted: bool, session: &Session) -> Result<Opt
 }
 
 async fn read_details(found: &v1::Assignment, session: &Session) -> Result<Details> {
-    let names = || (found.course_id.clone(), found.assignment_id.clone());
-    let overrides = session.list(v1::ListOverridesRequest {
-        course: found.course_id.clone(),
-        assignment: found.assignment_id.clone(),
-        ..Default::default()
-    });
+    let hw = AssignmentRef::new(&found.course_id, &found.assignment_id);
+    let overrides = session.list(hw.request::<v1::ListOverridesRequest>());
     let quiz_or_rubric = async {
-        let (course, assignment) = names();
         Ok::<_, Error>(if quiz::is_quiz(found) {
-            (session.call(v1::GetQuizRequest { course, assignment, with_assignment: false }).await?.quiz, None)
+            (quiz::get(&hw, session).await?.quiz, None)
         } else {
-            (None, session.call(v1::GetRubricRequest { course, assignment }).await?.rubric)
+            (None, session.call(hw.request::<v1::GetRubricRequest>()).await?.rubric)
         })
     };
     let (overrides, (quiz, rubric)) = tokio::try_join!(overrides, quiz_or_rubric)?;
     let mut details = Details { rubric, quiz, overrides, checker: None, zipped: BTreeMap::new() };
-    let (course, assignment) = names();
     if found.has_checker {
-        details.checker = session.call(v1::GetCheckerRequest { course, assignment }).await?.checker;
+        details.checker = autograding::get(&hw, session).await?.checker;
     }
     let files = details.checker.as_ref().map_or_default(|checker| checker.files.clone());
     let is_one_file = files.iter().filter(|file| file.name != PUBLIC_TESTS).count() == 1;

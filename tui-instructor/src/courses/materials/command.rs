@@ -4,7 +4,7 @@ use lectern_frontend::features::courses::section::SectionArg;
 use lectern_frontend::features::courses::{course, material};
 use lectern_frontend::features::json;
 use lectern_frontend::session::args::{AssignmentRef, CourseArg};
-use lectern_frontend::session::{All, Change as _, Error, Query as _, Result, Session};
+use lectern_frontend::session::{Change as _, Error, Query as _, Result, Session};
 use lectern_frontend::text;
 use lectern_frontend::text::table::{cut, keep, spare};
 use lectern_proto::v1;
@@ -12,7 +12,7 @@ use serde_json::json;
 
 use super::args::MaterialCommand;
 use super::module_args::ModuleCommand;
-use super::{Add, Modules, NO_OPENINGS, Update, delete, delete_module, file_stem};
+use super::{Add, Modules, NO_OPENINGS, Update, delete, delete_module, file_stem, openings_of};
 use crate::ui::dates;
 
 pub async fn module(command: ModuleCommand, session: &Session) -> Result<()> {
@@ -115,13 +115,7 @@ pub async fn run(command: MaterialCommand, session: &Session) -> Result<()> {
 }
 
 async fn list_openings(material: &AssignmentRef, section: &SectionArg, session: &Session) -> Result<()> {
-    let openings = All(v1::ListOpeningsRequest {
-        course: material.course.clone(),
-        material: material.assignment.clone(),
-        ..Default::default()
-    })
-    .run(session)
-    .await?;
+    let openings = openings_of(&material.course, &material.assignment).run(session).await?;
     let openings = section.filter(&material.course, openings, session).await?;
     session.show(json::list("openings", openings.iter().map(json::opening).collect()), || {
         let rows = openings.iter().map(|opening| {

@@ -136,6 +136,10 @@ fn with_surroundings(file: &LocalFile) -> Vec<LocalFile> {
     std::iter::once(LocalFile::named(&file.path, &name)).chain(rules).collect()
 }
 
+fn openings_of(course: &str, material: &str) -> Openings {
+    All(v1::ListOpeningsRequest { course: course.to_owned(), material: material.to_owned(), ..Default::default() })
+}
+
 fn delete(course: &str, material: &str) -> v1::DeleteMaterialRequest {
     v1::DeleteMaterialRequest { course: course.to_owned(), material: material.to_owned() }
 }

@@ -1,6 +1,5 @@
 //! The list of students who opened a material, with the time each first opened it.
 
-use lectern_frontend::session::All;
 use lectern_proto::v1::{self, Opening};
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
@@ -12,17 +11,13 @@ use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use super::keys::OPENINGS_SCOPE;
-use super::{NO_OPENINGS, Openings};
+use super::{NO_OPENINGS, Openings, openings_of};
 use crate::app::previews::{self, Pane};
 use crate::app::{Cx, Instructor, Rows};
 use crate::ui::section_filter::SectionFilter;
 
 pub fn list(course: &str, material: &v1::Material) -> impl Screen<Instructor> + use<> {
-    let query = All(v1::ListOpeningsRequest {
-        course: course.to_owned(),
-        material: material.slug.clone(),
-        ..Default::default()
-    });
+    let query = openings_of(course, &material.slug);
     ListScreen::new(List { query, title: material.title.clone(), filter: SectionFilter::new(course) })
 }
 

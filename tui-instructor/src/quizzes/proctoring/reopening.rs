@@ -22,16 +22,14 @@ pub(super) fn reopen(
     leave_out: LeaveOut,
     reason: String,
 ) -> v1::ReopenQuizAttemptsRequest {
-    let AssignmentRef { course, assignment } = quiz.clone();
     let is_for_room = whom.users.is_empty();
     v1::ReopenQuizAttemptsRequest {
-        course,
-        assignment,
         selection: Some(whom),
         seconds,
         reason,
         skip_finished: is_for_room && leave_out.finished,
         skip_earlier_sittings: is_for_room && leave_out.earlier_sittings,
+        ..quiz.request()
     }
 }
 

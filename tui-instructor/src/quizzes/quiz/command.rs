@@ -14,7 +14,7 @@ use lectern_proto::v1::{self, QuizAttemptState, RegradeRule};
 use serde_json::json;
 
 use super::args::RegradeArgs;
-use super::{Create, draw_row, exam, fetch_attempts, fetch_statistics, format_share, format_two_decimals, row_label};
+use super::{Create, draw_row, exam, format_share, format_two_decimals, row_label};
 use crate::deadlines::extensions;
 use crate::grading::score_notes;
 use crate::results::groups;
@@ -106,7 +106,8 @@ pub async fn edit(
 }
 
 pub async fn results(quiz: &AssignmentRef, section: &SectionArg, session: &Session) -> Result<()> {
-    let attempts = section.filter(&quiz.course, fetch_attempts(quiz, session).await?, session).await?;
+    let attempts = session.list(quiz.request::<v1::ListQuizAttemptsRequest>()).await?;
+    let attempts = section.filter(&quiz.course, attempts, session).await?;
     let value = json::list("attempts", attempts.iter().map(quiz_json::attempt).collect());
     session.show(value, || {
         let rows = attempts.iter().map(|attempt| {
@@ -141,7 +142,7 @@ pub async fn results(quiz: &AssignmentRef, section: &SectionArg, session: &Sessi
 }
 
 pub async fn statistics(quiz: &AssignmentRef, session: &Session) -> Result<()> {
-    let found = fetch_statistics(quiz, session).await?;
+    let found = session.call(quiz.request::<v1::GetItemStatisticsRequest>()).await?;
     let value = json!({
         "attempts": found.attempts, "waits_for_marking": found.waits_for_marking, "mean": format::points(found.mean),
         "points_possible": format::points(found.points_possible),

@@ -51,7 +51,12 @@ impl Change for Create {
             }
             update_assignment(&hw, |_| hidden, session).await?;
         }
-        set_initial_questions(&hw, quiz, published, session).await
+
+        let response = session.call(super::set(&hw, quiz, 0, String::new())).await?;
+        if published {
+            publish(&hw, session).await?;
+        }
+        Ok(response)
     }
 }
 
@@ -88,20 +93,6 @@ fn settings_match(stored: &v1::QuizSettings, quiz_settings: &v1::QuizSettings) -
         quiz_settings.keep = stored.keep;
     }
     quiz_settings == *stored
-}
-
-/// Sets the questions of a new quiz, then publishes the quiz if `published` is true.
-pub async fn set_initial_questions(
-    quiz: &AssignmentRef,
-    quiz_settings: v1::QuizSettings,
-    published: bool,
-    session: &Session,
-) -> Result<v1::SetQuizResponse> {
-    let response = session.call(super::set(quiz, quiz_settings, 0, String::new())).await?;
-    if published {
-        publish(quiz, session).await?;
-    }
-    Ok(response)
 }
 
 /// Publishes a quiz, which makes it visible to students.

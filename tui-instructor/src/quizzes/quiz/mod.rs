@@ -10,7 +10,7 @@ pub mod screen;
 #[cfg(test)]
 pub mod tests;
 
-pub use create::{Create, default_settings, publish, set_initial_questions};
+pub use create::{Create, default_settings, publish};
 use futures_util::future::try_join3;
 use lectern_frontend::features::quizzes::quiz;
 use lectern_frontend::session::args::AssignmentRef;
@@ -40,18 +40,11 @@ impl Query for Results {
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let hw = &self.0;
-        let (found, statistics, attempts) =
-            try_join3(quiz::get(hw, session), fetch_statistics(hw, session), fetch_attempts(hw, session)).await?;
+        let statistics = session.call(hw.request::<v1::GetItemStatisticsRequest>());
+        let attempts = session.list(hw.request::<v1::ListQuizAttemptsRequest>());
+        let (found, statistics, attempts) = try_join3(quiz::get(hw, session), statistics, attempts).await?;
         Ok(QuizResults { quiz: found.quiz.unwrap_or_default(), statistics, attempts })
     }
-}
-
-async fn fetch_statistics(hw: &AssignmentRef, session: &Session) -> Result<v1::GetItemStatisticsResponse> {
-    session.call(hw.request::<v1::GetItemStatisticsRequest>()).await
-}
-
-async fn fetch_attempts(hw: &AssignmentRef, session: &Session) -> Result<Vec<v1::QuizAttempt>> {
-    session.list(hw.request::<v1::ListQuizAttemptsRequest>()).await
 }
 
 /// One of a student's attempts, with its questions.
