@@ -50,7 +50,8 @@ pub async fn list(session: &Session) -> Result<()> {
     })
 }
 
-async fn current(target: &AssignmentRef, session: &Session) -> Result<v1::Checker> {
+/// Reads an assignment's tests. Fails if it has none.
+pub(super) async fn current(target: &AssignmentRef, session: &Session) -> Result<v1::Checker> {
     get(target, session).await?.checker.ok_or_else(|| Error::usage(format!("{target} has no tests")))
 }
 

@@ -291,9 +291,7 @@ async fn stop_start_or_remove(
     preview: PreviewArgs,
     session: &Session,
 ) -> Result<()> {
-    let Some(before) = get(target, session).await?.checker else {
-        return Err(Error::usage(format!("{target} has no tests")));
-    };
+    let before = approval::current(target, session).await?;
     let request = match stopped {
         Some(stopped) => set_stopped(target, stopped, before.version, reason),
         None => request(target, None, before.version, reason),

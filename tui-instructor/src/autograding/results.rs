@@ -105,7 +105,6 @@ impl Listing<Instructor> for TestResults {
     type Row = Row;
     type Query = Checks;
 
-    const ROW_ACTIONS: &'static [Action] = &[OPEN];
     const NO_SELECTION_MESSAGE: &'static str = "No result is selected.";
 
     fn scope(&self) -> &'static Scope {

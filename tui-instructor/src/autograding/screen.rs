@@ -156,7 +156,6 @@ impl Screen<Instructor> for CheckerScreen {
 
         let mut lines: Vec<Line<'static>> = Vec::new();
         for line in summary::describe(current, response) {
-            let line = line.clone();
             let (mut label, value) = line.split_at(line.floor_char_boundary(LABEL_WIDTH));
             let style = match label.trim_end() {
                 "PROBLEM" => theme.bad,

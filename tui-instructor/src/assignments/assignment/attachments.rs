@@ -42,16 +42,16 @@ struct Chosen {
 }
 
 impl Attachments {
-    /// Returns `None` if no files were given. `current` is the assignment, unless it is new.
+    /// Uploads nothing if no files were given. `current` is the assignment, unless it is new.
     pub async fn upload(
         &self,
         hw: &AssignmentRef,
         opens_at_ms: Option<i64>,
         current: Option<&v1::Assignment>,
         session: &Session,
-    ) -> Result<Option<Uploaded>> {
+    ) -> Result<Uploaded> {
         if *self == Self::default() {
-            return Ok(None);
+            return Ok(Uploaded::default());
         }
         let Chosen { mut files, handouts, named } = self.choose(session)?;
         let attached = current.map_or(&[][..], |current| &current.attachments);
@@ -101,7 +101,7 @@ impl Attachments {
         notes.handouts.extend(handouts);
 
         let id = gate::upload(&hw.course, &hw.assignment, &files, pass, session).await?;
-        Ok(Some(Uploaded { id, notes }))
+        Ok(Uploaded { id, notes })
     }
 
     /// Returns true if this change leaves an attachment alone. `old` and `new` are the handouts before it and in it.

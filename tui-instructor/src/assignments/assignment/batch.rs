@@ -22,8 +22,12 @@ use crate::ui::labels;
 
 /// Returns the job that makes `changes`, and then says `done` or how far it got.
 pub fn several<C: Change>(changes: impl IntoIterator<Item = C>, done: impl Into<String>) -> Job {
-    let done = done.into();
-    Job::change(Several(changes.into_iter().collect()), |problem, cx| match problem {
+    save_in_steps(Several(changes.into_iter().collect()), done.into())
+}
+
+/// Returns the job for a change whose output is its problem, if it was only half done.
+pub fn save_in_steps(change: impl Change<Output = Option<String>>, done: String) -> Job {
+    Job::change(change, |problem, cx| match problem {
         Some(problem) => cx.toast(Tone::Bad, problem),
         None => cx.toast(Tone::Good, done),
     })

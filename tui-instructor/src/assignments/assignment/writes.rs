@@ -24,7 +24,7 @@ impl Change for Create {
 
     async fn apply(self, session: &Session) -> Result<v1::Assignment> {
         let uploaded = Box::pin(self.attachments.upload(&self.hw, self.settings.unlock_at_ms, None, session)).await?;
-        create_with_settings(&self.hw, self.settings, uploaded.unwrap_or_default(), session).await
+        create_with_settings(&self.hw, self.settings, uploaded, session).await
     }
 }
 
@@ -84,8 +84,8 @@ impl Update {
             let current = session.once("attachments", assignment::get(&hw, session)).await?;
             let opens_at_ms = self.request.settings.as_ref().and_then(|settings| settings.unlock_at_ms);
             let uploaded = Box::pin(self.attachments.upload(&hw, opens_at_ms, Some(&current), session)).await?;
-            (self.request.attachments_upload_id, self.request.attachment_notes) =
-                uploaded.map(|it| (it.id, it.notes)).unzip();
+            self.request.attachments_upload_id = Some(uploaded.id);
+            self.request.attachment_notes = Some(uploaded.notes);
         }
         let responses = rule_change::apply_all(vec![self.request], consent, scaling, session).await?;
         Ok(responses.map(|mut all| all.pop().and_then(|it| it.assignment).unwrap_or_default()))

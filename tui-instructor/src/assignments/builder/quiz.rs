@@ -1,7 +1,6 @@
 //! The forms for a quiz's rules and for its list of questions.
 
 use lectern_course::questions::{format_span, parse_span};
-use lectern_frontend::session::Change;
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::text::format::points;
 use lectern_proto::v1::{self, KeepScore, ResultsWhen};
@@ -11,6 +10,7 @@ use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::{AddQuestion, SaveQuestion};
 use crate::app::{FormScreen, Job};
+use crate::assignments::assignment::batch::save_in_steps;
 use crate::assignments::blueprint::Blueprint;
 use crate::grading::score_notes;
 use crate::quizzes::bank::Update;
@@ -110,7 +110,7 @@ pub(super) fn question_numbers(form: &Form) -> Result<Vec<u32>, FieldError> {
 
 /// Builds the form that writes a question and adds it to the quiz.
 pub fn new_question(hw: AssignmentRef) -> FormScreen {
-    question(blank(), move |content| save(AddQuestion { hw: hw.clone(), content }, "Question added."))
+    question(blank(), move |content| save_in_steps(AddQuestion { hw: hw.clone(), content }, "Question added.".into()))
 }
 
 /// Builds the form for the question at `index`. Its points belong to this quiz, and the rest to the question bank.
@@ -126,15 +126,7 @@ pub fn edit_question(blueprint: &Blueprint, index: usize) -> Option<FormScreen> 
         let text = (content != stored).then(|| Update::new(&blueprint.hw().course, &item, content));
         let worth =
             (points != entry.points).then(|| blueprint.change_quiz(|settings| settings.entries[index].points = points));
-        save(SaveQuestion { content: text, points: worth }, "Question saved.")
+        save_in_steps(SaveQuestion { content: text, points: worth }, "Question saved.".into())
     });
     Some(form.note("Other quizzes with this question change too, but keep their points."))
-}
-
-/// Returns the job for a change whose output is its problem, if it was only half done.
-fn save(change: impl Change<Output = Option<String>>, done: &'static str) -> Job {
-    Job::change(change, move |problem, cx| match problem {
-        Some(problem) => cx.toast(Tone::Bad, problem),
-        None => cx.toast(Tone::Good, done),
-    })
 }

@@ -166,11 +166,7 @@ pub fn module(course: &str, module: Option<&v1::Module>, zone: TimeZone) -> Form
                 course: course.clone(),
                 module_id: before.module_id.clone(),
                 name: changed(form, "name", &before.name),
-                position: form
-                    .text("position")
-                    .parse::<u32>()
-                    .ok()
-                    .filter(|new_position| *new_position != before.position),
+                position: form.text("position").parse().ok().filter(|typed: &u32| *typed != before.position),
                 release_at_ms: changed_date(form, "release", before.release_at_ms),
                 base_revision: None,
             }),

@@ -4,15 +4,11 @@ use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
-use crate::app::{Cx, FormScreen, Job, Model};
+use crate::app::{Cx, FormScreen, Job};
 
+/// Opens the form for one line of text. The quiz's title becomes the correction's.
 pub fn open(hw: AssignmentRef, section: Option<String>, cx: &mut Cx<'_>) {
-    cx.push(form(hw, section, cx.model));
-}
-
-/// Builds the form for one line of text. The quiz's title becomes the correction's.
-fn form(hw: AssignmentRef, section: Option<String>, model: &Model) -> FormScreen {
-    let assignments = model.cache.assignments.get(&hw.course).into_iter().flatten();
+    let assignments = cx.model.cache.assignments.get(&hw.course).into_iter().flatten();
     let settings = assignments.filter(|it| it.slug == hw.assignment).find_map(|it| it.settings.as_ref());
     let title = settings.map_or(&hw.assignment, |it| &it.title).clone();
 
@@ -30,9 +26,9 @@ fn form(hw: AssignmentRef, section: Option<String>, model: &Model) -> FormScreen
     };
 
     let fields = Form::new([Field::text("body", "Message").required()]);
-    FormScreen::new(heading, "the message", fields, move |form| {
+    let screen = FormScreen::new(heading, "the message", fields, move |form| {
         let request = v1::CreateAnnouncementRequest { body: form.text("body"), ..request.clone() };
         Ok(Job::save(request).saying("Sent. Students who have started see it now."))
-    })
-    .note(note)
+    });
+    cx.push(screen.note(note));
 }
