@@ -67,21 +67,15 @@ fn showing_room_code_hides_student_names() {
 }
 
 #[test]
-fn attendance_creates_its_meeting() {
-    let (program, _) = start_and_press("enter M ctrl-s");
-    let [request] = &program.sent::<v1::CreateAssignmentRequest>()[..] else { panic!("{:?}", program.operations()) };
-    let settings = request.settings.as_ref().unwrap();
-    assert_eq!((settings.due_at_ms, settings.submission_types().next()), (None, Some(v1::SubmissionType::None)));
-    program.assert_shows("Attendance in meeting-2026-11-24");
-}
-
-#[test]
-fn first_meeting_counts_only_on_request() {
+fn new_meeting_counts_only_on_request() {
     for (pressed, points) in [("enter M ctrl-s", 0), ("enter M tab space ctrl-s", POINT)] {
         let (program, _) = start_and_press(pressed);
         let [request] = &program.sent::<v1::CreateAssignmentRequest>()[..] else {
             panic!("{:?}", program.operations())
         };
-        assert_eq!(request.settings.as_ref().unwrap().points_possible, points);
+        let settings = request.settings.as_ref().unwrap();
+        assert_eq!(settings.points_possible, points);
+        assert_eq!((settings.due_at_ms, settings.submission_types().next()), (None, Some(v1::SubmissionType::None)));
+        program.assert_shows("Attendance in meeting-2026-11-24");
     }
 }

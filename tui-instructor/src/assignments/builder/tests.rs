@@ -48,10 +48,6 @@ fn open(slug: &str, part: Part, pressed: &str) -> (Harness<Instructor>, Fake) {
     (program, fake)
 }
 
-fn saved_rubric(program: &Harness<Instructor>) -> v1::SetRubricRequest {
-    program.last()
-}
-
 #[test]
 fn dates_row_shows_the_time_limit() {
     let mut fake = Fake::new(Scenario::Busy);
@@ -72,7 +68,7 @@ fn renaming_keeps_the_keys_that_scores_use() {
     let mut expected = rubric().criteria;
     expected[0].title = "Correct".into();
     expected[0].levels[0].title = "Always".into();
-    assert_eq!(saved_rubric(&program).criteria, expected);
+    assert_eq!(program.last::<v1::SetRubricRequest>().criteria, expected);
 }
 
 #[test]
@@ -86,7 +82,7 @@ fn new_criterion_joins_a_colleagues_change() {
     program.answer_change::<v1::SetRubricRequest>(Err(stale));
     program.serve(&mut fake);
     keys(&mut program, &mut fake, "ctrl-s");
-    let saved = saved_rubric(&program);
+    let saved: v1::SetRubricRequest = program.last();
     assert_eq!(saved.base_revision, 2);
     assert!(saved.criteria[2].key.starts_with("style-"));
     let levels: Vec<_> = saved.criteria[2].levels.iter().map(|it| (&*it.key, it.points)).collect();
@@ -97,9 +93,10 @@ fn new_criterion_joins_a_colleagues_change() {
 #[test]
 fn moves_at_once_but_asks_before_deleting() {
     let (mut program, mut fake) = open("hw1", Part::Criterion("right".into()), "K J x");
-    assert_eq!((program.sent::<v1::SetRubricRequest>().len(), &*saved_rubric(&program).criteria[1].key), (1, "right"));
+    let sent = program.sent::<v1::SetRubricRequest>();
+    assert_eq!((sent.len(), &*sent[0].criteria[1].key), (1, "right"));
     keys(&mut program, &mut fake, "y");
-    assert_eq!(saved_rubric(&program).criteria, rubric().criteria[1..]);
+    assert_eq!(program.last::<v1::SetRubricRequest>().criteria, rubric().criteria[1..]);
 }
 
 #[test]

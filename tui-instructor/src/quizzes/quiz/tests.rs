@@ -73,18 +73,17 @@ fn creates_quiz_with_question_pool() {
     assert_eq!(asked.entries, [entry]);
 }
 
-/// Opens the results screen of `quiz1` and waits for it to load.
-fn open_quiz_results(fake: &mut Fake) -> Harness<Instructor> {
-    let hw = AssignmentRef { course: "cs101".into(), assignment: "quiz1".into() };
-    let mut program = Harness::new(signed_in(), QuizScreen::new(hw), NOW);
-    program.serve(fake);
-    program
+/// Opens the results screen of a quiz and waits for it to load.
+fn open_results(slug: &str) -> (Harness<Instructor>, Fake) {
+    let mut fake = Fake::new(Scenario::Busy);
+    let mut program = Harness::new(signed_in(), QuizScreen::new(AssignmentRef::new("cs101", slug)), NOW);
+    program.serve(&mut fake);
+    (program, fake)
 }
 
 #[test]
 fn discrimination_is_explained_below_the_questions() {
-    let mut fake = Fake::new(Scenario::Busy);
-    let mut program = open_quiz_results(&mut fake);
+    let (mut program, mut fake) = open_results("quiz1");
     program.assert_shows("discrim. (discrimination) says whether");
     program.assert_shows("check the answer key.");
 
@@ -94,8 +93,7 @@ fn discrimination_is_explained_below_the_questions() {
 
 #[test]
 fn results_name_the_most_missed_question_and_the_chosen_answers() {
-    let mut fake = Fake::new(Scenario::Busy);
-    let mut program = open_quiz_results(&mut fake);
+    let (mut program, mut fake) = open_results("quiz1");
     program.assert_shows("most missed: question 2 (25% right)");
     program.assert_shows("Question 1: 9 chose \"three times\", 2 chose \"never\".");
 
@@ -105,8 +103,7 @@ fn results_name_the_most_missed_question_and_the_chosen_answers() {
 
 #[test]
 fn opened_attempt_shows_answers() {
-    let mut fake = Fake::new(Scenario::Busy);
-    let mut program = open_quiz_results(&mut fake);
+    let (mut program, mut fake) = open_results("quiz1");
     keys(&mut program, &mut fake, "tab enter");
     program.assert_shows("[x] 1  never");
     program.assert_shows("right answer: three times (option 2)");
@@ -114,8 +111,7 @@ fn opened_attempt_shows_answers() {
 
 #[test]
 fn question_can_be_regraded_to_accept_another_answer() {
-    let mut fake = Fake::new(Scenario::Busy);
-    let mut program = open_quiz_results(&mut fake);
+    let (mut program, mut fake) = open_results("quiz1");
     keys(&mut program, &mut fake, "j r tab");
     program.type_text("3.1");
     program.keys("tab");
@@ -131,10 +127,7 @@ fn question_can_be_regraded_to_accept_another_answer() {
 
 #[test]
 fn draw_has_a_row_that_regrades_its_topic() {
-    let hw = AssignmentRef::new("cs101", "variants");
-    let mut fake = Fake::new(Scenario::Busy);
-    let mut program = Harness::new(signed_in(), QuizScreen::new(hw), NOW);
-    program.serve(&mut fake);
+    let (mut program, mut fake) = open_results("variants");
     program.assert_shows("1 from sums");
     program.assert_shows("85%");
 
@@ -150,21 +143,13 @@ fn draw_has_a_row_that_regrades_its_topic() {
 #[test]
 fn percentages_and_decimals_round_half_up() {
     assert_eq!((format_share(2, 3), format_share(1, 200), format_share(0, 0)), ("67%".into(), "1%".into(), "–".into()));
-    assert_eq!(
-        (format_two_decimals(8_571), format_two_decimals(-50), format_two_decimals(10_000)),
-        ("0.86".into(), "-0.01".into(), "1.00".into())
-    );
-}
-
-#[test]
-fn rounded_zero_has_no_sign() {
-    assert_eq!(format_two_decimals(-49), "0.00");
+    assert_eq!([8_571, -50, 10_000].map(format_two_decimals), ["0.86", "-0.01", "1.00"]);
+    assert_eq!(format_two_decimals(-49), "0.00", "a rounded zero has no sign");
 }
 
 #[test]
 fn editing_keeps_the_selected_question() {
-    let mut fake = Fake::new(Scenario::Busy);
-    let mut program = open_quiz_results(&mut fake);
+    let (mut program, mut fake) = open_results("quiz1");
     keys(&mut program, &mut fake, "j e");
 
     program.assert_shows("Build quiz1");

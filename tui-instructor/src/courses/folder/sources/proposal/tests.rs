@@ -89,28 +89,20 @@ fn starter_directory_is_the_source() {
     assert_eq!(proposed(&paths.join(" ")), [expected]);
 }
 
+/// Each project lacks a manifest of its own, or has tests that reach a file outside it.
 #[test]
-fn shared_manifest_is_included() {
-    let found = proposed("go.mod sum/README.md sum/sum.go sum/sum_test.go");
-    assert_eq!(found, ["sum: source = sum; include = [go.mod]"]);
-}
-
-#[test]
-fn go_tests_are_found_without_a_module() {
-    let found = proposed("hw1/main.go hw1/sum/sum.go hw1/sum/sum_test.go");
-    assert_eq!(found, ["hw1: source = hw1; run = GO111MODULE=off go test -v ./..."]);
-}
-
-#[test]
-fn jest_tests_are_found_without_a_manifest() {
-    let found = proposed("hw1/README.md hw1/sum.js hw1/sum.test.js");
-    assert_eq!(found, ["hw1: source = hw1; run = npx jest"]);
-}
-
-#[test]
-fn files_that_tests_reach_stay_beside_them() {
-    let found = proposed("data/a.txt data/b.txt solutions/a.txt wc/README.md wc/test_read.py");
-    assert_eq!(found, ["wc: source = wc; beside = [data/a.txt]; run = pytest test_read.py"]);
+fn finds_what_tests_need_to_run() {
+    for (paths, expected) in [
+        ("go.mod sum/README.md sum/sum.go sum/sum_test.go", "sum: source = sum; include = [go.mod]"),
+        ("hw1/main.go hw1/sum/sum.go hw1/sum/sum_test.go", "hw1: source = hw1; run = GO111MODULE=off go test -v ./..."),
+        ("hw1/README.md hw1/sum.js hw1/sum.test.js", "hw1: source = hw1; run = npx jest"),
+        (
+            "data/a.txt data/b.txt solutions/a.txt wc/README.md wc/test_read.py",
+            "wc: source = wc; beside = [data/a.txt]; run = pytest test_read.py",
+        ),
+    ] {
+        assert_eq!(proposed(paths), [expected]);
+    }
 }
 
 #[test]
