@@ -191,8 +191,8 @@ impl Simulation {
                 Work::Program(Effect::ScanFiles(_)) | Work::Kit(_) => Some(Pending::LocalRead),
                 Work::Program(Effect::SaveDraft { text, .. }) => Some(Pending::Save { text: text.clone() }),
                 Work::Program(Effect::Submit(_)) => Some(Pending::Submit),
-                Work::Program(Effect::SaveAnswer { number, answer, .. }) => {
-                    Some(Pending::Answer { number: *number, answer: answer.clone() })
+                Work::Program(Effect::SaveAnswer(_, sent)) => {
+                    Some(Pending::Answer { number: sent.number, answer: sent.answer.clone() })
                 }
                 Work::Operation(operation) if operation.get::<LocalTests>().is_some() => Some(Pending::Tests),
                 Work::Operation(operation) if operation.get::<SavedAssignment>().is_some() => Some(Pending::LocalRead),

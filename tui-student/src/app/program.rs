@@ -147,8 +147,8 @@ impl Program for Student {
             // waiting for this save, send that answer now.
             Message::AnswerSaved(Ok(saved)) => {
                 if let Some(mut next) = cx.model.next_answers.remove(&request) {
-                    if let Effect::SaveAnswer { base, .. } = &mut next {
-                        *base = saved.revision;
+                    if let Effect::SaveAnswer(_, answer) = &mut next {
+                        answer.base = saved.revision;
                     }
                     cx.run(next);
                 }

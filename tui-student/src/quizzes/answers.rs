@@ -12,6 +12,14 @@ use serde::{Deserialize, Serialize};
 
 use crate::app::model::AssignmentRef;
 
+/// One user's attempt at a quiz.
+#[derive(Clone, Debug, PartialEq)]
+pub struct AttemptRef {
+    pub username: String,
+    pub quiz: AssignmentRef,
+    pub number: u32,
+}
+
 /// A request to save one quiz answer on the cluster.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct AnswerRequest {
@@ -52,14 +60,10 @@ mod written {
 /// Pending answers by question number.
 type LocalAnswers = BTreeMap<u32, PendingAnswer>;
 
-/// Returns the path of the file that holds this user's pending answers for an attempt.
-pub fn file(session: &Session, username: &str, assignment: &AssignmentRef, attempt: u32) -> PathBuf {
-    local_drafts::file(
-        session,
-        username,
-        "answers",
-        &format!("{}\n{}\n{attempt}", assignment.course, assignment.assignment),
-    )
+/// Returns the path of the file that holds an attempt's pending answers.
+pub fn file(session: &Session, attempt: &AttemptRef) -> PathBuf {
+    let AttemptRef { username, quiz, number } = attempt;
+    local_drafts::file(session, username, "answers", &format!("{}\n{}\n{number}", quiz.course, quiz.assignment))
 }
 
 /// Returns the pending answers saved in `file`.

@@ -3,7 +3,6 @@
 pub mod answers;
 pub mod args;
 pub mod command;
-pub mod effects;
 pub mod keys;
 pub mod screen;
 #[cfg(test)]

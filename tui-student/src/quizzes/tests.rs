@@ -117,7 +117,7 @@ fn open_attempt() -> Harness<Student> {
 }
 
 fn is_save(effect: &Effect) -> bool {
-    matches!(effect, Effect::SaveAnswer { .. })
+    matches!(effect, Effect::SaveAnswer(..))
 }
 
 /// Answers the first question, and returns the harness with the pending `SaveAnswer` effect.
@@ -132,8 +132,8 @@ fn answer_first_question() -> (Harness<Student>, Issued<Student>) {
 fn complete_saves(harness: &mut Harness<Student>) -> Vec<(u32, Answer, u64)> {
     let mut found = Vec::new();
     while let Some(asked) = harness.take(is_save) {
-        if let Work::Program(Effect::SaveAnswer { number, answer, base, .. }) = &asked.work {
-            found.push((*number, answer.clone(), *base));
+        if let Work::Program(Effect::SaveAnswer(_, sent)) = &asked.work {
+            found.push((sent.number, sent.answer.clone(), sent.base));
         }
         harness.finish(&asked, vec![Message::AnswerSaved(Ok(save_response(0)))]);
     }
@@ -299,10 +299,10 @@ fn resume_with_unsent_answers() -> Harness<Student> {
     let sent = AnswerRequest { key: "01A".into(), number: 1, answer: chosen(&[2]), base: 1 };
     let mut harness = open(QuizAttemptScreen::new(place(), 2));
     harness.serve(&mut WithEffects(ServerMode::Ready, |effect: &Effect| match effect {
-        Effect::WaitingAnswers { .. } => {
+        Effect::WaitingAnswers(_) => {
             Some(vec![Message::WaitingAnswers(vec![PendingAnswer { sent: sent.clone(), last: chosen(&[1]) }])])
         }
-        Effect::SaveLocalAnswer { .. } | Effect::SaveAnswer { .. } => None,
+        Effect::SaveLocalAnswer(..) | Effect::SaveAnswer(..) => None,
         other => respond(ServerMode::Ready, other),
     }));
     harness.keys("g");
@@ -313,11 +313,9 @@ fn resume_with_unsent_answers() -> Harness<Student> {
 fn resumed_attempt_resends_unconfirmed_answers() {
     let mut harness = resume_with_unsent_answers();
     harness.assert_shows("1 (•) never");
-    let first = harness.take(|effect| matches!(effect, Effect::SaveAnswer { key, .. } if key == "01A"));
-    let kept = harness.expect(|effect| matches!(effect, Effect::SaveLocalAnswer { .. }));
-    assert!(
-        matches!(&kept.work, Work::Program(Effect::SaveLocalAnswer { waiting, .. }) if waiting.last == chosen(&[1]))
-    );
+    let first = harness.take(|effect| matches!(effect, Effect::SaveAnswer(_, sent) if sent.key == "01A"));
+    let kept = harness.expect(|effect| matches!(effect, Effect::SaveLocalAnswer(..)));
+    assert!(matches!(&kept.work, Work::Program(Effect::SaveLocalAnswer(_, waiting)) if waiting.last == chosen(&[1])));
     harness.finish(&first.expect("the unconfirmed answer is resent"), vec![Message::AnswerSaved(Ok(save_response(1)))]);
     assert_eq!(complete_saves(&mut harness), [(1, chosen(&[1]), 2)]);
     harness.assert_shows("all answers are saved");
@@ -337,8 +335,8 @@ fn resent_answer_does_not_overwrite_newer_one() {
 fn answer_waiting_for_earlier_save_is_stored_locally() {
     let (mut harness, _pending_save) = answer_first_question();
     harness.keys("2");
-    let kept = harness.expect(|effect| matches!(effect, Effect::SaveLocalAnswer { .. }));
-    let Work::Program(Effect::SaveLocalAnswer { waiting, .. }) = &kept.work else { panic!("{kept:?}") };
+    let kept = harness.expect(|effect| matches!(effect, Effect::SaveLocalAnswer(..)));
+    let Work::Program(Effect::SaveLocalAnswer(_, waiting)) = &kept.work else { panic!("{kept:?}") };
     assert_eq!((&waiting.sent.answer, &waiting.last), (&chosen(&[1]), &chosen(&[2])));
 }
 
@@ -391,12 +389,12 @@ fn reopening_attempt_sends_queued_answer_once() {
     let first = harness.expect(is_save);
     harness.keys("2 esc y");
     let kept = harness.effects().find_map(|effect| match effect {
-        Effect::SaveLocalAnswer { waiting, .. } => Some(waiting.clone()),
+        Effect::SaveLocalAnswer(_, waiting) => Some(waiting.clone()),
         _ => None,
     });
     let server = |effect: &Effect| match effect {
-        Effect::WaitingAnswers { .. } => Some(vec![Message::WaitingAnswers(kept.iter().cloned().collect())]),
-        Effect::SaveAnswer { .. } => None,
+        Effect::WaitingAnswers(_) => Some(vec![Message::WaitingAnswers(kept.iter().cloned().collect())]),
+        Effect::SaveAnswer(..) => None,
         other => respond(ServerMode::Ready, other),
     };
     harness.serve(&mut WithEffects(ServerMode::Ready, server));
@@ -500,7 +498,7 @@ fn screen_follows_a_reopened_attempt() {
     harness.assert_shows("It continues as attempt 2.");
 
     harness.keys("1");
-    assert!(harness.take(|effect| matches!(effect, Effect::SaveAnswer { attempt: 2, .. })).is_some());
+    assert!(harness.take(|effect| matches!(effect, Effect::SaveAnswer(attempt, _) if attempt.number == 2)).is_some());
 }
 
 #[test]

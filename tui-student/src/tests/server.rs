@@ -217,10 +217,10 @@ pub fn respond(mode: ServerMode, effect: &Effect) -> Option<Vec<Message>> {
     let message = match effect {
         // These effects don't depend on the server mode. For example, the local disk works even if the cluster is down.
         Effect::SaveLocalDraft(..) => Message::Kept(Ok(())),
-        Effect::WaitingAnswers { .. } => Message::WaitingAnswers(Vec::new()),
+        Effect::WaitingAnswers(_) => Message::WaitingAnswers(Vec::new()),
         Effect::LastHome { .. } => Message::LastHome(None),
         Effect::ScanFiles(_) => Message::LookedAt(Ok(picked_files())),
-        Effect::SaveLocalAnswer { .. } | Effect::SaveHome(_) | Effect::ForgetHome { .. } | Effect::Follow => {
+        Effect::SaveLocalAnswer(..) | Effect::SaveHome(_) | Effect::ForgetHome { .. } | Effect::Follow => {
             return Some(Vec::new());
         }
         Effect::Pause { .. } => return None,
@@ -238,8 +238,8 @@ pub fn respond(mode: ServerMode, effect: &Effect) -> Option<Vec<Message>> {
             Message::HandedIn { place: assignment_ref.clone(), outcome }
         }
         Effect::StartQuiz { .. } => Message::QuizStarted(result_for(mode, || quizzes::tests::start_response(NOW_MS))),
-        Effect::SaveAnswer { base, .. } => {
-            Message::AnswerSaved(result_for(mode, || quizzes::tests::save_response(*base)))
+        Effect::SaveAnswer(_, sent) => {
+            Message::AnswerSaved(result_for(mode, || quizzes::tests::save_response(sent.base)))
         }
         Effect::FinishQuiz { attempt, .. } => {
             Message::QuizFinished(result_for(mode, || quizzes::tests::attempt(*attempt)))

@@ -18,12 +18,11 @@ pub use message::Message;
 
 use crate::app::model::AssignmentRef;
 use crate::app::program::Student;
-use crate::drafts::{Drafts, LocalDraft};
+use crate::drafts::{self, Drafts, LocalDraft};
 use crate::home::cache;
-use crate::quizzes::answers::PendingAnswer;
+use crate::quizzes::answers::{self, AnswerRequest, AttemptRef, PendingAnswer};
 use crate::submit::sending::SubmitRequest;
 use crate::submit::{outbox, sending};
-use crate::{drafts, quizzes};
 
 /// The shared state that effects need in order to run. Cheap to clone.
 #[derive(Clone)]
@@ -113,36 +112,11 @@ pub enum Effect {
         access_code: String,
     },
     /// Reads the locally saved answers that the cluster hasn't accepted or refused yet.
-    WaitingAnswers {
-        /// The user taking the quiz.
-        username: String,
-        /// The quiz being taken.
-        assignment_ref: AssignmentRef,
-        attempt: u32,
-    },
+    WaitingAnswers(AttemptRef),
     /// Saves an answer locally while an earlier answer to the same question is still being sent.
-    SaveLocalAnswer {
-        /// The user taking the quiz.
-        username: String,
-        /// The quiz being taken.
-        assignment_ref: AssignmentRef,
-        attempt: u32,
-        /// The answer in flight and the answer to send next.
-        waiting: PendingAnswer,
-    },
+    SaveLocalAnswer(AttemptRef, PendingAnswer),
     /// Saves an answer on the server, retrying for as long as the cluster is unreachable.
-    SaveAnswer {
-        key: String,
-        /// The user taking the quiz.
-        username: String,
-        /// The quiz being taken.
-        assignment_ref: AssignmentRef,
-        attempt: u32,
-        number: u32,
-        answer: v1::Answer,
-        /// The revision of the answer being replaced.
-        base: u64,
-    },
+    SaveAnswer(AttemptRef, AnswerRequest),
     /// Submits a quiz attempt.
     FinishQuiz {
         key: String,
@@ -175,8 +149,8 @@ pub fn is_change(effect: &Effect) -> bool {
         | Effect::Submit(_)
         | Effect::SendFromOutbox { .. }
         | Effect::StartQuiz { .. }
-        | Effect::SaveLocalAnswer { .. }
-        | Effect::SaveAnswer { .. }
+        | Effect::SaveLocalAnswer(..)
+        | Effect::SaveAnswer(..)
         | Effect::FinishQuiz { .. } => true,
         _ => false,
     }
@@ -231,11 +205,22 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Student>) {
             outbox::notify_queued(session, reply).await;
             Message::HandedIn { outcome, place: assignment_ref }
         }
-        Effect::StartQuiz { .. }
-        | Effect::WaitingAnswers { .. }
-        | Effect::SaveLocalAnswer { .. }
-        | Effect::SaveAnswer { .. }
-        | Effect::FinishQuiz { .. } => return quizzes::effects::perform(env, effect, reply).await,
+        Effect::StartQuiz { key, assignment_ref, access_code } => {
+            let request = v1::StartQuizAttemptRequest { access_code, ..assignment_ref.request() };
+            Message::QuizStarted(call_with_key(session, &key, request, reply).await)
+        }
+        Effect::WaitingAnswers(attempt) => {
+            Message::WaitingAnswers(answers::read(answers::file(session, &attempt)).await)
+        }
+        Effect::SaveLocalAnswer(attempt, waiting) => {
+            return answers::save(answers::file(session, &attempt), waiting).await;
+        }
+        Effect::SaveAnswer(attempt, sent) => return save_answer(session, &attempt, sent, reply).await,
+        Effect::FinishQuiz { key, assignment_ref, attempt } => {
+            let request = v1::FinishQuizAttemptRequest { attempt, ..assignment_ref.request() };
+            let done = call_with_retries(session, &key, request, reply, Message::AnswerWaits).await;
+            Message::QuizFinished(done.map(|done| done.attempt.unwrap_or_default()))
+        }
     };
     reply.send(message).await;
 }
@@ -273,9 +258,30 @@ async fn save_draft(
     Ok(response)
 }
 
+/// Sends an answer, and keeps a copy on disk until the cluster accepts or refuses the answer. The request and the
+/// disk write run concurrently, so a slow disk doesn't delay the request or the reply.
+async fn save_answer(session: &Session, attempt: &AttemptRef, sent: AnswerRequest, reply: &Reply<Student>) {
+    let file = answers::file(session, attempt);
+    let request = v1::SaveAnswerRequest {
+        attempt: attempt.number,
+        number: sent.number,
+        answer: Some(sent.answer.clone()),
+        base_revision: sent.base,
+        ..attempt.quiz.request()
+    };
+    let (key, last) = (sent.key.clone(), sent.answer.clone());
+    let sending = async {
+        let saved = call_with_retries(session, &key, request, reply, Message::AnswerWaits).await;
+        reply.send(Message::AnswerSaved(saved.clone())).await;
+        saved.map(|_| ())
+    };
+    let ((), decision) = tokio::join!(answers::save(file.clone(), PendingAnswer { sent, last }), sending);
+    answers::record_response(file, key, decision).await;
+}
+
 /// Retries a write with the same idempotency key until the cluster accepts or refuses it. Reports each transient
 /// failure as a `retry_message`.
-pub async fn call_with_retries<Q: Call>(
+async fn call_with_retries<Q: Call>(
     session: &Session,
     key: &str,
     request: Q,

@@ -34,7 +34,7 @@ use crate::app::program::Student;
 use crate::exam_questions::keys::ASK_STAFF;
 use crate::exam_questions::{self};
 use crate::quizzes::QuizAttempt;
-use crate::quizzes::answers::AnswerRequest;
+use crate::quizzes::answers::{AnswerRequest, AttemptRef};
 use crate::quizzes::keys::TAKE_QUIZ_SCOPE;
 use crate::quizzes::not_numbers;
 use crate::ui::echoes::Echoes;
@@ -104,6 +104,10 @@ impl QuizAttemptScreen {
         let mut screen = Self::new(assignment_ref, start.attempt);
         screen.echoes.expect(v1::EventKind::Quiz, start.now_ms);
         screen
+    }
+
+    fn attempt_ref(&self, model: &Model) -> AttemptRef {
+        AttemptRef { username: model.account.username.clone(), quiz: self.assignment_ref.clone(), number: self.number }
     }
 
     pub(super) fn question(&self) -> Option<&v1::Question> {
@@ -192,25 +196,22 @@ impl QuizAttemptScreen {
     /// Stores an unsaved answer on disk, so that it isn't lost if the program exits.
     fn store_locally(&self, number: u32, cx: &mut Cx<'_, Student>) {
         if let Some(waiting) = self.sheet.waiting(number) {
-            let (username, assignment_ref) = (cx.model.account.username.clone(), self.assignment_ref.clone());
-            cx.request(Effect::SaveLocalAnswer { username, assignment_ref, attempt: self.number, waiting });
+            cx.request(Effect::SaveLocalAnswer(self.attempt_ref(cx.model), waiting));
         }
     }
 
     fn send(&mut self, to_send: Option<AnswerRequest>, cx: &mut Cx<'_, Student>) {
-        if let Some(AnswerRequest { key, number, answer, base }) = to_send {
-            let (username, assignment_ref, attempt) =
-                (cx.model.account.username.clone(), self.assignment_ref.clone(), self.number);
-            let request =
-                cx.request(Effect::SaveAnswer { key, username, assignment_ref, attempt, number, answer, base });
+        if let Some(answer) = to_send {
+            let number = answer.number;
+            let request = cx.request(Effect::SaveAnswer(self.attempt_ref(cx.model), answer));
             self.sheet.mark_sent(number, request);
         }
     }
 
     /// Returns true if `effect` saves an answer to the given question of this attempt.
     fn is_save_for(&self, question: u32, effect: &Effect) -> bool {
-        matches!(effect, Effect::SaveAnswer { assignment_ref, attempt, number, .. }
-            if (assignment_ref, *attempt, *number) == (&self.assignment_ref, self.number, question))
+        let Effect::SaveAnswer(attempt, answer) = effect else { return false };
+        attempt.quiz == self.assignment_ref && attempt.number == self.number && answer.number == question
     }
 
     fn open_input(&mut self) {
@@ -380,8 +381,7 @@ impl QuizAttemptScreen {
             self.input = None;
         }
         if known.is_none() {
-            let (username, assignment_ref) = (cx.model.account.username.clone(), self.assignment_ref.clone());
-            cx.request(Effect::WaitingAnswers { username, assignment_ref, attempt: self.number });
+            cx.request(Effect::WaitingAnswers(self.attempt_ref(cx.model)));
             self.go_to_unanswered(cx);
         }
     }
@@ -514,17 +514,8 @@ impl Screen<Student> for QuizAttemptScreen {
             Event::Quit => self.stop_typing(cx),
             Event::Closing => {
                 for (request, number, answer) in self.sheet.queued_answers() {
-                    let (username, assignment_ref) = (cx.model.account.username.clone(), self.assignment_ref.clone());
-                    let (attempt, answer) = (self.number, answer.clone());
-                    let next = Effect::SaveAnswer {
-                        key: new_key(),
-                        username,
-                        assignment_ref,
-                        attempt,
-                        number,
-                        answer,
-                        base: 0,
-                    };
+                    let answer = AnswerRequest { key: new_key(), number, answer: answer.clone(), base: 0 };
+                    let next = Effect::SaveAnswer(self.attempt_ref(cx.model), answer);
                     cx.model.next_answers.insert(request, next);
                 }
             }
