@@ -16,6 +16,7 @@ use std::time::{Duration, Instant};
 
 use lectern_client::{Client, ClientError, Reason, v1};
 use lectern_documents::material_text::Format;
+use lectern_frontend::session::pages::{Item, PAGE_SIZE, Page as _, PageRequest};
 use lectern_search::{Asker, Audience, Candidates, Change, Index, Material, Page, Passage, SearchError, Section};
 use serde::{Deserialize, Serialize};
 use tokio::sync::OwnedMutexGuard;
@@ -27,8 +28,6 @@ use super::quotation::TextFormat;
 use super::sections;
 use super::semantic_ranker::{Ranking, SemanticRanker};
 use crate::task::Vocabulary;
-
-pub(crate) const PAGE_SIZE: u32 = 500;
 
 /// How long to wait before retrying a file that no node could read.
 const UNREADABLE_RETRY_DELAY: Duration = Duration::from_mins(10);
@@ -68,18 +67,13 @@ pub(crate) struct MaterialIndex {
 /// The materials and other course texts that one student may read.
 #[derive(Clone, Debug)]
 pub(crate) struct CourseListing {
-    materials: Vec<v1::Material>,
+    pub materials: Vec<v1::Material>,
     texts: Vec<CourseText>,
     /// When the listing was requested from the cluster.
     requested_at: Instant,
 }
 
 impl CourseListing {
-    /// Returns the listed materials.
-    pub fn materials(&self) -> &[v1::Material] {
-        &self.materials
-    }
-
     /// Builds the full listing by fetching the pages that follow `first`. `requested_at` is when the first page was
     /// requested.
     pub async fn read(
@@ -89,15 +83,28 @@ impl CourseListing {
         first: v1::ListMaterialsResponse,
         texts: Vec<CourseText>,
     ) -> Result<CourseListing, ClientError> {
-        let (mut materials, mut page_token) = (first.materials, first.next_page_token);
-        while !page_token.is_empty() {
-            let (course, page_size) = (course.into(), PAGE_SIZE);
-            let request = v1::ListMaterialsRequest { course, page_size, page_token, ..Default::default() };
-            let mut page = client.call(request).await?;
-            materials.append(&mut page.materials);
-            page_token = page.next_page_token;
-        }
+        let request = v1::ListMaterialsRequest { course: course.into(), ..Default::default() };
+        let materials = complete_list(client, request, first).await?;
         Ok(CourseListing { materials, texts, requested_at })
+    }
+}
+
+/// Returns the items on the first `page` of a list, and on all pages after it.
+pub(crate) async fn complete_list<R: PageRequest>(
+    client: &Client,
+    request: R,
+    mut page: R::Response,
+) -> Result<Vec<Item<R>>, ClientError> {
+    let mut all = Vec::new();
+    loop {
+        let (items, token) = page.parts();
+        all.append(items);
+        if token.is_empty() {
+            return Ok(all);
+        }
+
+        let next = request.page(token.into(), PAGE_SIZE);
+        page = client.call(next).await?;
     }
 }
 

@@ -5,6 +5,7 @@ use std::time::Instant;
 
 use lectern_client::{Client, ClientError, Reason, v1};
 use lectern_frontend::features::messages::tutor;
+use lectern_frontend::session::pages::PAGE_SIZE;
 use tonic::{Code, Status};
 
 use super::refusal::{from_cluster_error, status};
@@ -12,7 +13,7 @@ use super::{compose, preview};
 use crate::answer::policy::Level;
 use crate::model::request::Turn;
 use crate::passages::course_texts::CourseText;
-use crate::passages::material_index::{CourseListing, PAGE_SIZE};
+use crate::passages::material_index::{CourseListing, complete_list};
 use crate::rules::context::QuestionContext;
 use crate::rules::{dates, grades, offer};
 
@@ -36,7 +37,8 @@ impl QuestionContext {
         let mode = prepared.tutor_mode();
         let v1::PrepareAnswerResponse { now_ms, thread, mastery, materials, assignment, published, .. } = prepared;
         let course_info = prepared.course.unwrap_or_default();
-        let assignments = fetch_assignments(client, course, prepared.assignments.unwrap_or_default());
+        let request = v1::ListAssignmentsRequest { course: course.into(), ..Default::default() };
+        let assignments = complete_list(client, request, prepared.assignments.unwrap_or_default());
         let assignments = assignments.await.map_err(|error| from_cluster_error(&error))?;
         let mut texts = CourseText::all(&course_info, &assignments);
         let course_zone = dates::zone(&course_info.time_zone);
@@ -46,8 +48,9 @@ impl QuestionContext {
         texts.extend(prepared.staff_answers.into_iter().map(|it| CourseText::staff_answer(&course_info, it)));
         let mut page = thread.unwrap_or_default();
         let thread = page.thread.take().unwrap_or_default();
+        let request = v1::GetThreadRequest { course: course.into(), number, ..Default::default() };
         let (mut messages, mastery, listed) = tokio::try_join!(
-            fetch_messages(client, course, number, page),
+            complete_list(client, request, page),
             fetch_mastery(client, course, mastery.unwrap_or_default()),
             CourseListing::read(client, course, started, materials.unwrap_or_default(), texts),
         )
@@ -86,7 +89,7 @@ impl QuestionContext {
             mode,
             mastery,
             announcements: prepared.announcements,
-            materials: listed.materials().to_vec(),
+            materials: listed.materials.clone(),
             total: prepared.total,
             assignments,
             published,
@@ -136,39 +139,6 @@ pub(super) async fn fetch_assignment(
 ) -> Result<Option<v1::Assignment>, ClientError> {
     let request = v1::GetAssignmentRequest { course: course.into(), assignment: slug.into() };
     Ok(client.call(request).await?.assignment)
-}
-
-/// Returns all messages of a thread, fetching the pages after `first`.
-async fn fetch_messages(
-    client: &Client,
-    course: &str,
-    number: u64,
-    first: v1::GetThreadResponse,
-) -> Result<Vec<v1::ThreadMessage>, ClientError> {
-    let (mut messages, mut page_token) = (first.messages, first.next_page_token);
-    while !page_token.is_empty() {
-        let request = v1::GetThreadRequest { course: course.into(), number, page_size: PAGE_SIZE, page_token };
-        let mut page = client.call(request).await?;
-        messages.append(&mut page.messages);
-        page_token = page.next_page_token;
-    }
-    Ok(messages)
-}
-
-/// Returns all assignments of a course, fetching the pages after `first`.
-async fn fetch_assignments(
-    client: &Client,
-    course: &str,
-    first: v1::ListAssignmentsResponse,
-) -> Result<Vec<v1::Assignment>, ClientError> {
-    let (mut assignments, mut page_token) = (first.assignments, first.next_page_token);
-    while !page_token.is_empty() {
-        let request = v1::ListAssignmentsRequest { course: course.into(), page_size: PAGE_SIZE, page_token };
-        let mut page = client.call(request).await?;
-        assignments.append(&mut page.assignments);
-        page_token = page.next_page_token;
-    }
-    Ok(assignments)
 }
 
 /// Returns the asker's mastery of every topic in a course. `all` is the first page of results, and this function

@@ -3,6 +3,7 @@
 use std::time::Instant;
 
 use lectern_client::{ClientError, Secret, v1};
+use lectern_frontend::session::pages::PAGE_SIZE;
 use tokio::sync::Semaphore;
 use tonic::{Code, Status};
 
@@ -12,7 +13,7 @@ use super::quoting::best_extract;
 use super::refusal::{from_cluster_error, from_indexing_error, off, status};
 use crate::answer::policy::Off;
 use crate::model::budget::truncate;
-use crate::passages::material_index::{Assignments, CourseListing, PAGE_SIZE};
+use crate::passages::material_index::{Assignments, CourseListing};
 
 const MAX_TEXT_BYTES: usize = 2_000;
 /// Limits how many `FindPassage` searches run at once. Unlike questions to the tutor, they aren't queued and don't
