@@ -40,7 +40,7 @@ macro_rules! methods {
 
 lectern_proto::server_methods!(methods, {});
 
-/// The services whose reads are about a course.
+/// The services whose reads the laws compare.
 const SERVICES: &str = "AccountService AnnouncementService AssignmentService AttendanceService AuditService \
     BulkGradeService CalendarService CheckService CommentService CourseService GradeService GraderService \
     GradingService HelpQueueService HomeService LatenessService PracticeService ProctoringService QuizService \

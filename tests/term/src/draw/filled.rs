@@ -108,9 +108,7 @@ impl Author {
             ("assignment", _) if parent == "CreateAnnouncementRequest" && self.dice.chance(50) => return None,
             ("number", _) if parent == "TakeTicketsRequest" => return None,
             ("assignment" | "test", _) if parent == "JoinHelpQueueRequest" && self.dice.chance(30) => return None,
-            ("closes_at_ms", _) if parent == "OpenHelpQueueRequest" => {
-                json!(term.now_ms + DAY_MS)
-            }
+            ("closes_at_ms", _) if parent == "OpenHelpQueueRequest" => json!(term.now_ms + DAY_MS),
             ("asked_of", _) => json!(AskedOf::Tutor as i32),
             ("students", _) if parent == "MessageStudentsRequest" => json!(self.focus.user),
             ("answers", _) => json!(1),
