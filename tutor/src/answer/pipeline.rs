@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use serde_json::Value;
@@ -22,7 +22,7 @@ use crate::model::profile::Profile;
 use crate::model::queue::{Queue, Refused, Ticket};
 use crate::model::request::{self, Model, Request, Thinking};
 use crate::model::stream::End;
-use crate::model::trial;
+use crate::model::{lock, trial};
 
 /// Answers questions using one server.
 #[derive(Debug)]
@@ -489,8 +489,4 @@ impl Drop for ModelAttempt<'_> {
             self.report(&End::Cancelled, false);
         }
     }
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

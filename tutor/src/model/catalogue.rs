@@ -3,13 +3,13 @@
 //! The types of `ollama_rs` lack a model's digest and remote host, so this module reads the responses itself.
 
 use std::collections::HashMap;
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 
 use serde::Deserialize;
 use serde_json::json;
 
 use super::client::{Api, CallError, Client, METADATA_TIMEOUT};
-use super::host;
+use super::{host, lock};
 
 /// The oldest version that the tutor is tested with. Older ones may cut a long prompt without saying so.
 pub const OLDEST_OLLAMA: &str = "0.24";
@@ -135,14 +135,13 @@ impl Catalogue {
 
     /// Adds the model's capabilities, and a remote host that the list didn't show.
     pub async fn complete(&self, entry: Entry) -> Result<Entry, CallError> {
-        let cache = || self.details.lock().unwrap_or_else(PoisonError::into_inner);
-        let cached = cache().get(&entry.digest).filter(|_| !entry.digest.is_empty()).cloned();
+        let cached = lock(&self.details).get(&entry.digest).filter(|_| !entry.digest.is_empty()).cloned();
         let shown = if let Some(shown) = cached {
             shown
         } else {
             let response = self.client.post("api/show", &json!({"model": entry.name}), METADATA_TIMEOUT).await?;
             let shown: Entry = serde_json::from_value(response)?;
-            cache().insert(entry.digest.clone(), shown.clone());
+            lock(&self.details).insert(entry.digest.clone(), shown.clone());
             shown
         };
         let remote_host = if entry.remote_host.is_empty() { shown.remote_host } else { entry.remote_host };

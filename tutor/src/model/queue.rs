@@ -5,9 +5,11 @@
 //! queue. Dropping a [`Ticket`], at any time and for any reason, frees its slot.
 
 use std::collections::VecDeque;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 
 use tokio::sync::watch;
+
+use super::lock;
 
 /// A queue for one model.
 #[derive(Debug)]
@@ -64,7 +66,7 @@ impl Queue {
 
     /// Adds a student to the queue and returns their ticket.
     pub fn enter(self: &Arc<Queue>, student: &str) -> Result<Ticket, Refused> {
-        let mut state = self.lock_state();
+        let mut state = lock(&self.state);
         if state.entries.iter().any(|entry| entry.student == student) {
             return Err(Refused::AlreadyQueued);
         }
@@ -84,42 +86,9 @@ impl Queue {
         Ok(Ticket { number, queue: Arc::clone(self), position })
     }
 
-    /// Returns how many rounds of answers a ticket would wait for, if it asked for the model now.
-    fn rounds_before(&self, number: u64) -> usize {
-        let state = self.lock_state();
-        state.entries.iter().take_while(|entry| entry.needs_model && entry.ticket != number).count() / self.parallelism
-    }
-
     /// Converts an index in `entries` to a queue position. Position 0 means being served, and 1 means next in line.
     fn position_at(&self, index: usize) -> usize {
         (index + 1).saturating_sub(self.parallelism)
-    }
-
-    /// Marks a ticket as needing the model, and moves it behind the other tickets that need the model.
-    fn request_model(&self, number: u64) {
-        let mut state = self.lock_state();
-        let others = state.entries.iter().take_while(|entry| entry.needs_model).count();
-        let at = state.entries.iter().position(|entry| entry.ticket == number && !entry.needs_model);
-        if let Some(entry) = at.and_then(|at| state.entries.remove(at)) {
-            state.entries.insert(others, Entry { needs_model: true, ..entry });
-            self.notify_positions(&state);
-        }
-    }
-
-    /// Marks a ticket as no longer needing the model, and moves it to the back.
-    fn release_model(&self, number: u64) {
-        let mut state = self.lock_state();
-        let at = state.entries.iter().position(|entry| entry.ticket == number);
-        if let Some(entry) = at.and_then(|at| state.entries.remove(at)) {
-            state.entries.push_back(Entry { needs_model: false, ..entry });
-            self.notify_positions(&state);
-        }
-    }
-
-    fn leave(&self, number: u64) {
-        let mut state = self.lock_state();
-        state.entries.retain(|entry| entry.ticket != number);
-        self.notify_positions(&state);
     }
 
     /// Sends each ticket its position, if that position has changed.
@@ -140,10 +109,6 @@ impl Queue {
         #[allow(clippy::cast_precision_loss)] // The count is a few dozen at most.
         metrics::gauge!("lectern_tutor_questions_waiting").set(self.waiting(state) as f64);
     }
-
-    fn lock_state(&self) -> MutexGuard<'_, QueueState> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
-    }
 }
 
 impl Ticket {
@@ -155,19 +120,33 @@ impl Ticket {
     /// Returns how many rounds of answers come before this ticket's turn. In a round, the model gives as many answers
     /// as it can at once.
     pub fn rounds_ahead(&self) -> usize {
-        self.queue.rounds_before(self.number)
+        let state = lock(&self.queue.state);
+        let ahead = state.entries.iter().take_while(|entry| entry.needs_model && entry.ticket != self.number);
+        ahead.count() / self.queue.parallelism
     }
 
     /// Starts waiting for the model, and returns this ticket's position among the tickets that need the model. Until
     /// this method is called, later tickets may overtake this ticket.
     pub fn request_model(&mut self) -> usize {
-        self.queue.request_model(self.number);
+        let mut state = lock(&self.queue.state);
+        let others = state.entries.iter().take_while(|entry| entry.needs_model).count();
+        let at = state.entries.iter().position(|entry| entry.ticket == self.number && !entry.needs_model);
+        if let Some(entry) = at.and_then(|at| state.entries.remove(at)) {
+            state.entries.insert(others, Entry { needs_model: true, ..entry });
+            self.queue.notify_positions(&state);
+        }
+
         *self.position.borrow_and_update()
     }
 
     /// Frees the model for the next ticket. The student can't enter the queue again until this ticket is dropped.
     pub fn release_model(&self) {
-        self.queue.release_model(self.number);
+        let mut state = lock(&self.queue.state);
+        let at = state.entries.iter().position(|entry| entry.ticket == self.number);
+        if let Some(entry) = at.and_then(|at| state.entries.remove(at)) {
+            state.entries.push_back(Entry { needs_model: false, ..entry });
+            self.queue.notify_positions(&state);
+        }
     }
 
     /// Waits until the position changes, and returns the new position.
@@ -185,7 +164,9 @@ impl Ticket {
 
 impl Drop for Ticket {
     fn drop(&mut self) {
-        self.queue.leave(self.number);
+        let mut state = lock(&self.queue.state);
+        state.entries.retain(|entry| entry.ticket != self.number);
+        self.queue.notify_positions(&state);
     }
 }
 
@@ -205,7 +186,7 @@ mod tests {
         drop(second);
         assert_eq!(third.request_model(), 0);
         drop(third);
-        assert!(queue.lock_state().entries.is_empty());
+        assert!(lock(&queue.state).entries.is_empty());
     }
 
     #[tokio::test]

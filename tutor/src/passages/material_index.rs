@@ -11,7 +11,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use lectern_client::{Client, ClientError, Reason, v1};
@@ -27,6 +27,7 @@ use super::material_text::fetch_pages;
 use super::quotation::TextFormat;
 use super::sections;
 use super::semantic_ranker::{Ranking, SemanticRanker};
+use crate::model::lock;
 use crate::task::Vocabulary;
 
 /// How long to wait before retrying a file that no node could read.
@@ -498,10 +499,6 @@ fn new_search_material(course: &str, id: &str, title: &str, sections: Vec<Sectio
     // Make the text visible to every student in the index, because access is checked separately for each question.
     let audience = Audience::Students { from_ms: 0 };
     Material { course: course.into(), id: id.into(), title: title.into(), audience, sections }
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 #[cfg(test)]

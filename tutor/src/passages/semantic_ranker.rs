@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 use std::error::Error;
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use lectern_search::{Candidates, Index, Passage, Subject, pieces};
@@ -17,6 +17,7 @@ use tokio::time::{sleep, timeout};
 use super::vectors::VectorCache;
 use crate::model::client::Client;
 use crate::model::embedding::{Embedder, Vector, similarity};
+use crate::model::lock;
 
 /// How long a search may wait for embeddings.
 const EMBEDDING_TIMEOUT: Duration = Duration::from_millis(500);
@@ -169,8 +170,4 @@ impl SemanticRanker {
 fn count_search(is_by_meaning: bool) {
     let by = if is_by_meaning { "meaning" } else { "words" };
     metrics::counter!("lectern_tutor_searches_total", "by" => by).increment(1);
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
