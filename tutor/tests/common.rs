@@ -5,6 +5,7 @@ use std::time::Duration;
 use lectern_proto::fingerprint::Fingerprint;
 use lectern_test_kit::fake_ollama::{FakeOllama, Reply};
 use lectern_tutor::answer::{Denied, Event, Outcome, Requester, Tutor};
+use lectern_tutor::choice::Choice;
 use lectern_tutor::client::{Client, Limits};
 use lectern_tutor::form::Form;
 use lectern_tutor::instructions::{self, Request, Style};
@@ -43,7 +44,7 @@ pub async fn start(reply: Reply) -> (FakeOllama, Tutor) {
     let fake = FakeOllama::start(reply).await.expect("a port");
     let client = Client::new(&fake.url(), LIMITS.connect).expect("a client");
     let plenty = Quota { requests: 1_000, period: Duration::from_secs(1) };
-    (fake, Tutor::new(client, model(), LIMITS, Queue::new(1, 32), Quotas::new(plenty, plenty)))
+    (fake, Tutor::new(client, model(), LIMITS, Queue::new(1, 32), Quotas::new(plenty, plenty), Choice::default()))
 }
 
 /// Asks a question as `student`, passing each event to `show`.
@@ -63,8 +64,7 @@ pub async fn ask(
     let guard = Guard::new(Fingerprint::default(), message);
     let asking = Requester { course: "cs", student };
     let mut ticket = tutor.enter(asking)?;
-    let build = |model: &_, estimate: &_| prompt.build(model, estimate);
-    Ok(tutor.answer(&mut ticket, build, guard, show, |cut| panic!("{cut}")).await)
+    Ok(tutor.answer(&mut ticket, &prompt, guard, show, |cut| panic!("{cut}")).await)
 }
 
 /// Asks a question, and returns the outcome and all events.

@@ -19,8 +19,9 @@ use crate::model::choice::{Choice, Chosen, NoModel};
 use crate::model::client::{CallError, Client, Limits};
 use crate::model::pace::{Pace, Timing};
 use crate::model::profile::Profile;
+use crate::model::prompt::Prompt;
 use crate::model::queue::{Queue, Refused, Ticket};
-use crate::model::request::{self, Model, Request, Thinking};
+use crate::model::request::{self, Model, Thinking};
 use crate::model::stream::End;
 use crate::model::{lock, trial};
 
@@ -101,11 +102,18 @@ pub enum Denied {
 }
 
 impl Tutor {
-    /// Creates a tutor for the given model, queue and quotas.
-    pub fn new(client: Client, model: Model, limits: Limits, queue: Arc<Queue>, quotas: Quotas) -> Tutor {
+    /// Creates a tutor for the given model, queue and quotas. `choice` has the rules for choosing the model.
+    pub fn new(
+        client: Client,
+        model: Model,
+        limits: Limits,
+        queue: Arc<Queue>,
+        quotas: Quotas,
+        choice: Choice,
+    ) -> Tutor {
         Tutor {
             catalogue: Catalogue::new(client.clone()),
-            choice: Choice::default(),
+            choice,
             client,
             model,
             limits,
@@ -119,12 +127,6 @@ impl Tutor {
             trials: tokio::sync::Mutex::default(),
             translations: Mutex::default(),
         }
-    }
-
-    /// Sets the rules for choosing the model. By default, the named model answers without a test.
-    #[must_use]
-    pub fn with_choice(self, choice: Choice) -> Tutor {
-        Tutor { choice, ..self }
     }
 
     /// Returns the model that would answer now.
@@ -213,7 +215,7 @@ impl Tutor {
         Ok(lock(&self.quotas).take(requester.course, requester.student, Instant::now())?)
     }
 
-    /// Waits for the ticket's turn, then sends the model the request from `build`. The caller releases the ticket.
+    /// Waits for the ticket's turn, then sends `prompt` to the model. The caller releases the ticket.
     ///
     /// `show` receives each event and returns false if the student has disconnected. The model is stopped if `show`
     /// returns false or if this future is dropped.
@@ -222,7 +224,7 @@ impl Tutor {
     pub async fn answer(
         &self,
         ticket: &mut Ticket,
-        build: impl FnOnce(&Model, &Estimate) -> Option<Request>,
+        prompt: &Prompt,
         guard: Guard,
         mut show: impl FnMut(Event) -> bool,
         on_truncated: impl FnOnce(PromptTruncated),
@@ -231,7 +233,7 @@ impl Tutor {
             Ok(ready) => ready,
             Err(outcome) => return outcome,
         };
-        let Some(request) = build(&chosen.model, &lock(&self.estimate)) else {
+        let Some(request) = prompt.build(&chosen.model, &lock(&self.estimate)) else {
             attempt.skip(None);
             return Outcome::FellBack(Some(End::Refused("the question is too long".into())));
         };

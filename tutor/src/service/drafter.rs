@@ -130,6 +130,7 @@ async fn draft_question(
     let mut random = [0];
     getrandom::fill(&mut random).map_err(|error| internal_error(&error))?;
     let body = |model: &_| draft::request(model, title, text, request.difficulty);
+    let no_model = |message: &str| status(Code::Unavailable, "NO_MODEL", message);
     let reply = match shared.tutor.generate(asking, body).await.map_err(denied)? {
         Ok(reply) => reply,
         // A small model may ramble about one passage, or reject that passage as too long, but still succeed with the
@@ -138,20 +139,10 @@ async fn draft_question(
             tracing::info!("left out a drafted question: {}", describe_end(&end));
             return Ok(None);
         }
-        Err(End::Busy(_)) => {
-            return Err(status(
-                Code::Unavailable,
-                "NO_MODEL",
-                "the language model is busy; try again in a few minutes",
-            ));
-        }
+        Err(End::Busy(_)) => return Err(no_model("the language model is busy; try again in a few minutes")),
         Err(end) => {
             tracing::warn!("no question was drafted: {end:?}");
-            return Err(status(
-                Code::Unavailable,
-                "NO_MODEL",
-                "the language model does not answer; is Ollama running?",
-            ));
+            return Err(no_model("the language model does not answer; is Ollama running?"));
         }
     };
     let draft = match draft::parse_reply(&reply, text) {

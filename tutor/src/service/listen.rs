@@ -161,8 +161,7 @@ fn build_shared(config: Config) -> Result<Arc<Shared>, ServiceError> {
     tutor_client.remember_members(config.data_dir.join("members"));
     let material_index = Arc::new(MaterialIndex::open(&config.data_dir, ranker)?);
     let queue = Queue::new(config.ollama.parallel, config.limits.waiting);
-    let tutor =
-        Tutor::new(ollama, config.ollama.settings(), timeouts, queue, config.quotas()).with_choice(config.choice());
+    let tutor = Tutor::new(ollama, config.ollama.settings(), timeouts, queue, config.quotas(), config.choice());
     Ok(Arc::new(Shared { config, tutor_client, material_index, tutor }))
 }
 

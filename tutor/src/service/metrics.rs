@@ -85,11 +85,6 @@ pub(super) fn count_refusal(refused: &Status) {
     metrics::counter!("lectern_tutor_refusals_total", "reason" => reason).increment(1);
 }
 
-/// Counts a prompt whose beginning was cut off by the model.
-pub(super) fn count_cut_prompt() {
-    metrics::counter!("lectern_tutor_cut_prompts_total").increment(1);
-}
-
 #[cfg(test)]
 mod tests {
     use std::collections::BTreeSet;

@@ -11,7 +11,6 @@ use super::compose::{self, Composer};
 use super::conversation::Conversation;
 use super::fallback::Fallback;
 use super::grounding::Grounding;
-use super::metrics;
 use super::model_gate::instead_of_model;
 use super::question::{EventSender, Shared, describe_end};
 use crate::answer::instructions;
@@ -19,10 +18,9 @@ use crate::answer::leaks::{Guard, OpenTasks, Subject};
 use crate::answer::lengths::Lengths;
 use crate::answer::policy::Level;
 use crate::answer::{Event, Outcome};
-use crate::model::budget::{Estimate, PromptTruncated};
+use crate::model::budget::PromptTruncated;
 use crate::model::prompt::Prompt;
 use crate::model::queue::Ticket;
-use crate::model::request::Model;
 use crate::model::stream::End;
 use crate::rules::context::{QuestionContext, is_quiz};
 use crate::rules::explanation_style::Adaptation;
@@ -151,12 +149,11 @@ impl Replier<'_> {
             if let Some(text) = composer.record(event)
                 && is_shown
             {
-                self.send_piece(text);
+                self.send(ask_event::Event::Piece(v1::AnswerPiece { text, unverified: false }));
             }
             !self.out.is_closed()
         };
-        let build = |model: &Model, estimate: &Estimate| prompt.build(model, estimate);
-        let outcome = self.shared.tutor.answer(ticket, build, guard, show, report_cut_prompt).await;
+        let outcome = self.shared.tutor.answer(ticket, prompt, guard, show, report_cut_prompt).await;
         ticket.release_model();
 
         let level = self.level.name();
@@ -187,11 +184,6 @@ impl Replier<'_> {
             let excerpts = passages.iter().map(|it| compose::excerpt(it, &found.materials)).collect();
             self.send(ask_event::Event::Excerpts(v1::Excerpts { excerpts }));
         }
-    }
-
-    /// Shows the student the next piece of the reply.
-    fn send_piece(&self, text: String) {
-        self.send(ask_event::Event::Piece(v1::AnswerPiece { text, unverified: false }));
     }
 
     fn send(&self, event: ask_event::Event) {
@@ -230,7 +222,7 @@ pub(super) fn guard(fingerprint: Fingerprint, asked: &QuestionContext, found: &[
 
 /// Records in the metrics that a prompt was truncated, and logs an error with advice for the operator.
 fn report_cut_prompt(lost: PromptTruncated) {
-    metrics::count_cut_prompt();
+    metrics::counter!("lectern_tutor_cut_prompts_total").increment(1);
     tracing::error!("{lost}: set OLLAMA_CONTEXT_LENGTH, or make ollama.context in tutor.toml smaller");
 }
 

@@ -7,7 +7,7 @@
 
 use std::io;
 use std::pin::Pin;
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::Duration;
 
@@ -32,33 +32,26 @@ const READY_QUEUE_CAPACITY: usize = 16;
 const RELOAD_INTERVAL: Duration = Duration::from_mins(1);
 const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(100);
 
-/// A shared handle to the tutor's current certificate, which can be reloaded from disk.
-#[derive(Clone, Debug)]
-pub(super) struct Certificate(Arc<Inner>);
-
+/// The tutor's current certificate, which can be reloaded from disk.
 #[derive(Debug)]
-struct Inner {
+pub(super) struct Certificate {
     paths: Paths,
     accepts: Accepts,
-    current: RwLock<Arc<ServerConfig>>,
+    current: Arc<ServerConfig>,
 }
 
 impl Certificate {
     /// Loads the certificate files. `accepts` determines which clients may connect.
     pub fn load(paths: Paths, accepts: Accepts) -> Result<Certificate, MaterialError> {
-        let current = RwLock::new(load_config(&paths, accepts)?);
-        Ok(Certificate(Arc::new(Inner { paths, accepts, current })))
+        let current = load_config(&paths, accepts)?;
+        Ok(Certificate { paths, accepts, current })
     }
 
-    fn reload(&self) {
-        match load_config(&self.0.paths, self.0.accepts) {
-            Ok(fresh) => *self.0.current.write().unwrap_or_else(PoisonError::into_inner) = fresh,
+    fn reload(&mut self) {
+        match load_config(&self.paths, self.accepts) {
+            Ok(fresh) => self.current = fresh,
             Err(error) => tracing::warn!("the earlier certificate stays in use: {error}"),
         }
-    }
-
-    fn current_config(&self) -> Arc<ServerConfig> {
-        self.0.current.read().unwrap_or_else(PoisonError::into_inner).clone()
     }
 }
 
@@ -86,7 +79,7 @@ pub(super) fn incoming(
 
 async fn accept_all(
     listener: TcpListener,
-    certificate: Option<Certificate>,
+    mut certificate: Option<Certificate>,
     permits: Arc<Semaphore>,
     ready: mpsc::Sender<io::Result<Connection>>,
 ) {
@@ -97,7 +90,7 @@ async fn accept_all(
         let accepted = tokio::select! {
             accepted = listener.accept() => accepted,
             _ = reload_timer.tick() => {
-                if let Some(certificate) = &certificate {
+                if let Some(certificate) = &mut certificate {
                     certificate.reload();
                 }
                 continue;
@@ -120,10 +113,11 @@ async fn accept_all(
             tracing::warn!("refused {from}: {MAX_HANDSHAKES} other handshakes are in progress");
             continue;
         };
-        let (certificate, ready) = (certificate.clone(), ready.clone());
+        let tls = certificate.as_ref().map(|it| TlsAcceptor::from(Arc::clone(&it.current)));
+        let ready = ready.clone();
         tokio::spawn(async move {
             let _handshake = handshake;
-            match tokio::time::timeout(HANDSHAKE_TIMEOUT, perform_handshake(tcp, certificate, permit)).await {
+            match tokio::time::timeout(HANDSHAKE_TIMEOUT, perform_handshake(tcp, tls, permit)).await {
                 // Sending only fails while the tutor is shutting down.
                 Ok(Ok(connection)) => drop(ready.send(Ok(connection)).await),
                 Ok(Err(error)) => tracing::info!("refused {from}: {error}"),
@@ -135,13 +129,13 @@ async fn accept_all(
 
 async fn perform_handshake(
     tcp: TcpStream,
-    certificate: Option<Certificate>,
+    tls: Option<TlsAcceptor>,
     permit: OwnedSemaphorePermit,
 ) -> io::Result<Connection> {
     tcp.set_nodelay(true)?;
-    let io: Box<dyn Io> = match certificate {
+    let io: Box<dyn Io> = match tls {
         None => Box::new(tcp),
-        Some(certificate) => Box::new(TlsAcceptor::from(certificate.current_config()).accept(tcp).await?),
+        Some(tls) => Box::new(tls.accept(tcp).await?),
     };
     Ok(Connection { io, _permit: permit })
 }
