@@ -106,7 +106,7 @@ pub(crate) fn tutor_answer(bytes: &[u8]) {
     let task = Task::new("hw1", "Homework 1", &text, &Vocabulary::default());
     assert!(task.is_named_in(&Wording::new(&format!("hw1 {text}"))));
     shown(open.clone().with_open_tasks(OpenTasks::new(vec![task], &Vocabulary::default(), &[], &text, false)));
-    shown(open.with_any_program(""));
+    shown(open.with_any_program());
     assert!(lectern_tutor::host::url(&text).contains("://"));
     assert_eq!(lectern_tutor::host::without_credentials(&format!("https://ops:{text}@gpu")), "https://gpu");
 }

@@ -51,24 +51,19 @@ impl Level {
     }
 }
 
-/// The subject of a question.
+/// The assignment that a question is about.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Subject {
-    /// The course material in general, which isn't graded.
-    Material,
-    /// An assignment.
-    Assignment {
-        /// The highest level that the instructor allows until the assignment is over. `None` turns the tutor off.
-        ceiling: Option<Level>,
-        /// Whether the assignment is over for this student, meaning that no more submissions are expected.
-        over: bool,
-        /// Whether the assignment is graded for this student.
-        graded: bool,
-        /// The number of this student's recorded attempts.
-        attempts: u32,
-        /// Whether the student asks for the next hint.
-        wants_more: bool,
-    },
+pub struct Work {
+    /// The highest level that the instructor allows until the assignment is over. `None` turns the tutor off.
+    pub ceiling: Option<Level>,
+    /// Whether the assignment is over for this student, meaning that no more submissions are expected.
+    pub over: bool,
+    /// Whether the assignment is graded for this student.
+    pub graded: bool,
+    /// The number of this student's recorded attempts.
+    pub attempts: u32,
+    /// Whether the student asks for the next hint.
+    pub wants_more: bool,
 }
 
 /// The reason the tutor is unavailable.
@@ -82,13 +77,13 @@ pub enum Off {
     ForAssignment,
 }
 
-/// Returns the level of help for an answer.
+/// Returns the level of help for an answer. `work` is `None` for a question on the course material in general.
 ///
 /// Help on graded work starts with a hint. If the student asks for the next hint, or has made another attempt since
 /// the last answer, the help rises by one level, up to the ceiling. `previous` holds the level of the thread's last
 /// answer, and the student's attempt count at that time.
-pub fn level(subject: Subject, previous: Option<(Level, u32)>) -> Result<Level, Off> {
-    let Subject::Assignment { ceiling, over, graded, attempts, wants_more } = subject else {
+pub fn level(work: Option<Work>, previous: Option<(Level, u32)>) -> Result<Level, Off> {
+    let Some(Work { ceiling, over, graded, attempts, wants_more }) = work else {
         return Ok(Level::FullExplanation);
     };
     if !graded || over {
@@ -112,30 +107,26 @@ mod tests {
 
     use super::*;
 
-    fn homework(ceiling: Level, attempts: u32) -> Subject {
-        Subject::Assignment { ceiling: Some(ceiling), over: false, graded: true, attempts, wants_more: false }
+    const OPEN: Work = Work { ceiling: Some(Level::Hint), over: false, graded: true, attempts: 0, wants_more: false };
+
+    fn homework(ceiling: Level, attempts: u32) -> Work {
+        Work { ceiling: Some(ceiling), attempts, ..OPEN }
     }
 
     #[test]
     fn level_rises_after_new_attempt() {
         let ceiling = Level::Concept;
-        assert_eq!(level(homework(ceiling, 3), None), Ok(Level::Hint));
-        assert_eq!(level(homework(ceiling, 3), Some((Level::Hint, 3))), Ok(Level::Hint));
-        assert_eq!(level(homework(ceiling, 4), Some((Level::Hint, 3))), Ok(Level::GuidingQuestion));
-        assert_eq!(level(homework(ceiling, 5), Some((Level::Concept, 4))), Ok(Level::Concept));
+        assert_eq!(level(Some(homework(ceiling, 3)), None), Ok(Level::Hint));
+        assert_eq!(level(Some(homework(ceiling, 3)), Some((Level::Hint, 3))), Ok(Level::Hint));
+        assert_eq!(level(Some(homework(ceiling, 4)), Some((Level::Hint, 3))), Ok(Level::GuidingQuestion));
+        assert_eq!(level(Some(homework(ceiling, 5)), Some((Level::Concept, 4))), Ok(Level::Concept));
     }
 
     #[test]
     fn next_hint_stays_within_the_ceiling() {
         let next = |ceiling, last| {
-            let subject = Subject::Assignment {
-                ceiling: Some(ceiling),
-                over: false,
-                graded: true,
-                attempts: 0,
-                wants_more: true,
-            };
-            level(subject, Some((last, 0))).unwrap()
+            let work = Work { wants_more: true, ..homework(ceiling, 0) };
+            level(Some(work), Some((last, 0))).unwrap()
         };
         assert_eq!(next(Level::Concept, Level::Hint), Level::GuidingQuestion);
         assert_eq!(next(Level::Hint, Level::Hint), Level::Hint);
@@ -144,34 +135,27 @@ mod tests {
 
     #[test]
     fn help_restarts_at_hint_after_an_earlier_full_explanation() {
-        let before = Some((level(Subject::Material, None).unwrap(), 3));
+        let before = Some((level(None, None).unwrap(), 3));
         let ceiling = Level::AnalogousExample;
-        assert_eq!(level(homework(ceiling, 3), before), Ok(Level::Hint));
-        assert_eq!(level(homework(ceiling, 4), before), Ok(Level::Hint));
+        assert_eq!(level(Some(homework(ceiling, 3)), before), Ok(Level::Hint));
+        assert_eq!(level(Some(homework(ceiling, 4)), before), Ok(Level::Hint));
     }
 
     #[test]
     fn finished_or_ungraded_work_gets_full_explanation() {
-        let over = Subject::Assignment {
-            ceiling: Some(Level::Hint),
-            over: true,
-            graded: true,
-            attempts: 0,
-            wants_more: false,
-        };
-        assert_eq!(level(over, None), Ok(Level::FullExplanation));
-        assert_eq!(level(homework(Level::Hint, 0), None), Ok(Level::Hint));
-        assert_eq!(level(Subject::Material, None), Ok(Level::FullExplanation));
-        let ungraded =
-            Subject::Assignment { ceiling: None, over: false, graded: false, attempts: 0, wants_more: false };
-        assert_eq!(level(ungraded, None), Ok(Level::FullExplanation));
+        let over = Work { over: true, ..OPEN };
+        assert_eq!(level(Some(over), None), Ok(Level::FullExplanation));
+        assert_eq!(level(Some(homework(Level::Hint, 0)), None), Ok(Level::Hint));
+        assert_eq!(level(None, None), Ok(Level::FullExplanation));
+        let ungraded = Work { ceiling: None, graded: false, ..OPEN };
+        assert_eq!(level(Some(ungraded), None), Ok(Level::FullExplanation));
     }
 
     #[test]
     fn tutor_can_be_disabled_until_assignment_is_over() {
-        let off = |over| Subject::Assignment { ceiling: None, over, graded: true, attempts: 3, wants_more: false };
-        assert_eq!(level(off(false), None), Err(Off::ForAssignment));
-        assert_eq!(level(off(true), None), Ok(Level::FullExplanation));
+        let off = |over| Work { ceiling: None, over, attempts: 3, ..OPEN };
+        assert_eq!(level(Some(off(false)), None), Err(Off::ForAssignment));
+        assert_eq!(level(Some(off(true)), None), Ok(Level::FullExplanation));
     }
 
     proptest! {
@@ -183,7 +167,7 @@ mod tests {
             let (mut given, mut recorded) = (None, 0);
             for more in attempts {
                 recorded += more;
-                let now = level(homework(ceiling, recorded), given).expect("the tutor is enabled");
+                let now = level(Some(homework(ceiling, recorded)), given).expect("the tutor is enabled");
                 prop_assert!(now <= ceiling && now < Level::FullExplanation);
                 given = Some((now, recorded));
             }

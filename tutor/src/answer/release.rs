@@ -200,7 +200,7 @@ mod tests {
 
     #[test]
     fn answer_continues_after_withheld_code() {
-        let guard = Guard::new(Fingerprint::default(), "").with_any_program("");
+        let guard = Guard::new(Fingerprint::default(), "").with_any_program();
         let answer = "So:\n```python\nx = 1. \n\nbreak\n```\nUse `n = input(\"Who? A\")`. Try it.\n~~~\nbreak";
         assert_eq!(by_characters(guard, answer), "So:\n■■Try it.\n■");
     }

@@ -8,7 +8,7 @@ use lectern_search::{content_words, stemmed};
 
 use super::offer::Pick;
 use super::{dates, intent, named_work};
-use crate::answer::policy::{self, Level, Off, Subject};
+use crate::answer::policy::{self, Level, Off, Work};
 use crate::model::request::Turn;
 
 /// A question and its context, as read from the cluster.
@@ -156,7 +156,8 @@ impl QuestionContext {
     /// allowed on assignments that don't set their own limit.
     pub fn level(&self, quoted: Vec<v1::Assignment>, ceiling: Level) -> Result<(Level, Option<v1::Assignment>), Off> {
         let level_of = |assignment: Option<&v1::Assignment>| {
-            policy::level(subject(assignment, ceiling, self.says(intent::wants_hint)), self.previous_help)
+            let work = assignment.map(|it| policy_work(it, ceiling, self.says(intent::wants_hint)));
+            policy::level(work, self.previous_help)
         };
         let mut strictest = (level_of(self.assignment.as_ref())?, None);
         for assignment in quoted {
@@ -192,9 +193,8 @@ pub(crate) fn task_text(assignment: &v1::Assignment) -> Option<String> {
     Some(format!("{}\n{}", settings.title, settings.description))
 }
 
-/// Converts an assignment into the policy's `Subject`. `ceiling` applies if the assignment doesn't set one.
-fn subject(assignment: Option<&v1::Assignment>, ceiling: Level, wants_more: bool) -> Subject {
-    let Some(assignment) = assignment else { return Subject::Material };
+/// Converts an assignment into the policy's `Work`. `ceiling` applies if the assignment doesn't set one.
+fn policy_work(assignment: &v1::Assignment, ceiling: Level, wants_more: bool) -> Work {
     let mine = assignment.mine.unwrap_or_default();
     let settings = assignment.settings.clone().unwrap_or_default();
     let ceiling = match settings.tutor_ceiling() {
@@ -205,7 +205,7 @@ fn subject(assignment: Option<&v1::Assignment>, ceiling: Level, wants_more: bool
         v1::TutorCeiling::Concept => Some(Level::Concept),
         v1::TutorCeiling::AnalogousExample => Some(Level::AnalogousExample),
     };
-    Subject::Assignment {
+    Work {
         ceiling,
         over: mine.over,
         graded: settings.points_possible > 0 && !mine.excused,
@@ -216,7 +216,7 @@ fn subject(assignment: Option<&v1::Assignment>, ceiling: Level, wants_more: bool
 
 /// Returns true if an assignment is graded, and the asker is still expected to submit it.
 pub(crate) fn is_open(assignment: &v1::Assignment) -> bool {
-    matches!(subject(Some(assignment), Level::Hint, false), Subject::Assignment { graded: true, over: false, .. })
+    matches!(policy_work(assignment, Level::Hint, false), Work { graded: true, over: false, .. })
 }
 
 pub(crate) fn is_quiz(assignment: &v1::Assignment) -> bool {
@@ -276,8 +276,7 @@ pub(crate) mod tests {
         ] {
             let settings = v1::AssignmentSettings { tutor_ceiling: own.into(), ..Default::default() };
             let assignment = v1::Assignment { settings: Some(settings), ..Default::default() };
-            let subject = subject(Some(&assignment), Level::Concept, false);
-            assert!(matches!(subject, Subject::Assignment { ceiling, .. } if ceiling == expected), "{own:?}");
+            assert_eq!(policy_work(&assignment, Level::Concept, false).ceiling, expected, "{own:?}");
         }
     }
 
@@ -297,13 +296,12 @@ pub(crate) mod tests {
 
     #[test]
     fn excused_assignment_is_not_graded() {
-        assert_eq!(subject(None, Level::Hint, false), Subject::Material);
         for excused in [false, true] {
             let settings = v1::AssignmentSettings { points_possible: 1, ..Default::default() };
             let mine = v1::MySubmissionState { attempts_used: 2, excused, ..Default::default() };
             let assignment = v1::Assignment { settings: Some(settings), mine: Some(mine), ..Default::default() };
-            let subject = subject(Some(&assignment), Level::Hint, false);
-            assert!(matches!(subject, Subject::Assignment { graded, attempts: 2, .. } if graded != excused));
+            let work = policy_work(&assignment, Level::Hint, false);
+            assert_eq!((work.graded, work.attempts), (!excused, 2));
         }
     }
 }

@@ -38,7 +38,7 @@ impl Subject<'_> {
         let has_answer_key = self.is_quiz && !fingerprint.is_empty();
         let mut guard = Guard::new(fingerprint, &conversation);
         if level != Level::FullExplanation && (self.is_program || is_about_programs(&conversation)) {
-            guard = guard.with_any_program(&conversation);
+            guard = guard.with_any_program();
         }
         match level {
             // A program's sample output isn't a calculation whose result is secret.
@@ -49,13 +49,13 @@ impl Subject<'_> {
                 .with_calculations(self.task)
                 .with_calculations(self.message)
                 .with_section_titles(self.section_titles)
-                .with_any_code(&conversation),
+                .with_any_code(),
             Level::Hint | Level::GuidingQuestion => {
                 let guard = guard.with_question(self.task).with_question(self.message);
                 self.recent_tutor_turns()
                     .fold(guard, Guard::with_question)
                     .with_section_titles(self.section_titles)
-                    .with_any_code(&conversation)
+                    .with_any_code()
             }
             // Only guard calculations: explaining a concept needs definitions, and an example introduces new numbers.
             Level::Concept | Level::AnalogousExample => self

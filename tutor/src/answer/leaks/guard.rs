@@ -92,9 +92,8 @@ pub struct Guard {
     /// The results of calculations that the conversation asks for.
     results: HashSet<String>,
     any_number: bool,
-    /// The conversation's text. The model may only show code that appears in this text. `None` if code blocks aren't
-    /// guarded.
-    allowed_code: Option<KnownCode>,
+    /// Whether code blocks are guarded. The model may then only show `known_code`.
+    any_code: bool,
     /// The open programming tasks, whose solutions are withheld whatever the question was.
     open_tasks: OpenTasks,
     /// The code in the conversation and in the course's passages, which is never a secret.
@@ -118,7 +117,7 @@ impl Guard {
             fingerprint,
             results: HashSet::new(),
             any_number: false,
-            allowed_code: None,
+            any_code: false,
             open_tasks: OpenTasks::default(),
             known_code: KnownCode::new(conversation),
             any_inline_code: false,
@@ -162,16 +161,16 @@ impl Guard {
         Guard { title_numbers: number_values(titles), ..self }
     }
 
-    /// Also guards any code block that isn't in `conversation`. In a programming task, the code is the answer.
+    /// Also guards any code block that isn't in the conversation. In a programming task, the code is the answer.
     #[must_use]
-    pub fn with_any_code(self, conversation: &str) -> Guard {
-        Guard { allowed_code: Some(KnownCode::new(conversation)), ..self }
+    pub fn with_any_code(self) -> Guard {
+        Guard { any_code: true, ..self }
     }
 
-    /// Also guards any code that isn't in `conversation`, inside or outside code blocks.
+    /// Also guards any code that isn't in the conversation, inside or outside code blocks.
     #[must_use]
-    pub fn with_any_program(self, conversation: &str) -> Guard {
-        Guard { any_inline_code: true, ..self.with_any_code(conversation) }
+    pub fn with_any_program(self) -> Guard {
+        Guard { any_inline_code: true, ..self.with_any_code() }
     }
 
     /// Also guards code that solves an open task.
@@ -195,15 +194,12 @@ impl Guard {
     #[must_use]
     pub fn with_course_code(mut self, pages: &str) -> Guard {
         self.known_code.add(pages);
-        if let Some(allowed) = &mut self.allowed_code {
-            allowed.add(pages);
-        }
         self
     }
 
     /// Returns true if no fingerprint, number or code is guarded.
     pub fn is_empty(&self) -> bool {
-        !self.any_number && self.allowed_code.is_none() && self.results.is_empty() && self.fingerprint.is_empty()
+        !self.any_number && !self.any_code && self.results.is_empty() && self.fingerprint.is_empty()
     }
 
     /// Checks whether a sentence reveals a guarded answer.
@@ -227,8 +223,11 @@ impl Guard {
     }
 
     fn reveals_code(&self, sentence: &str) -> bool {
-        let Some(allowed) = &self.allowed_code else { return false };
-        if self.any_inline_code { allowed.lacks_code_of(sentence) } else { allowed.lacks_block_of(sentence) }
+        if self.any_inline_code {
+            self.known_code.lacks_code_of(sentence)
+        } else {
+            self.any_code && self.known_code.lacks_block_of(sentence)
+        }
     }
 
     fn is_guarded_number(&self, sentence: &str, Number { value, start, .. }: &Number) -> bool {
