@@ -26,7 +26,7 @@ mod wrong_output;
 use std::fmt;
 
 pub use comparison::Comparison;
-pub use errors::{ErrorHelp, Location, explain_error};
+pub use errors::{ErrorHelp, explain_error};
 pub use missing_file::{is_archive, missing_file, with_local_paths};
 pub use question::TestQuestion;
 

@@ -14,7 +14,7 @@ const MAX_LOCATIONS: usize = 200;
 
 /// A file name and line number taken from an error message.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Location {
+pub(crate) struct Location {
     /// The path, as printed.
     pub file: String,
     /// The line number, starting at 1.
@@ -26,8 +26,6 @@ pub struct Location {
 pub struct ErrorHelp {
     /// The error message, as printed.
     pub error: String,
-    /// Where the error happened.
-    pub location: Option<Location>,
     /// What the error means, in Markdown. It never includes a correction.
     pub explanation: String,
     /// What the student should check.
@@ -79,13 +77,8 @@ pub(crate) struct FoundError<'a> {
 /// Explains the last Python exception, or the first error of C or Java, in `text`. The text may be a
 /// question that only mentions the error.
 pub fn explain_error(text: &str) -> Option<ErrorHelp> {
-    let FoundError { message, rule, locations } = find_error(text).or_else(|| find_mention(text))?;
-    Some(ErrorHelp {
-        error: clip(message),
-        location: locations.into_iter().find(|it| !it.file.starts_with("/usr/") && !it.file.contains("/lib/python")),
-        explanation: rule.explanation.into(),
-        question: rule.question.into(),
-    })
+    let FoundError { message, rule, .. } = find_error(text).or_else(|| find_mention(text))?;
+    Some(ErrorHelp { error: clip(message), explanation: rule.explanation.into(), question: rule.question.into() })
 }
 
 /// Finds an error message in the exact format that a compiler or a program prints.
@@ -219,13 +212,6 @@ mod tests {
             let located = explain_error(&format!("{file}:3: {message}")).unwrap();
             assert_eq!(explain_error(&format!("I get {message}")).unwrap().explanation, located.explanation);
         }
-    }
-
-    #[test]
-    fn error_location_skips_library_frames() {
-        let traceback = "Traceback (most recent call last):\n  File \"a.py\", line 3, in <module>\n  \
-                         File \"/usr/lib/python3.11/random.py\", line 9, in choice\nIndexError: empty";
-        assert_eq!(explain_error(traceback).unwrap().location, Some(Location { file: "a.py".into(), line: 3 }));
     }
 
     /// The first matching rule wins, so a general rule must not come before a more specific one.
