@@ -23,7 +23,7 @@ pub fn locate_sources(json: &str) -> Vec<(u32, CellLine)> {
         match c {
             '\n' => file_line += 1,
             '{' => {
-                if is_element_of(&stack, &["cells"]) {
+                if is_cell(&stack) {
                     (cell, line) = (cell + 1, 1);
                 }
                 stack.push(Container::Object(String::new()));
@@ -68,10 +68,10 @@ fn is_source(stack: &[Container]) -> bool {
         [outer @ .., Container::Array] => outer,
         all => all,
     };
-    matches!(outer, [above @ .., Container::Object(key)] if ["source", "input"].contains(&&**key) && is_element_of(above, &["cells"]))
+    matches!(outer, [above @ .., Container::Object(key)] if ["source", "input"].contains(&&**key) && is_cell(above))
 }
 
-/// Returns true if the current value is an element of an array stored under one of `keys`.
-fn is_element_of(stack: &[Container], keys: &[&str]) -> bool {
-    matches!(stack, [.., Container::Object(key), Container::Array] if keys.contains(&&**key))
+/// Returns true if the current value is an element of the array `cells`.
+fn is_cell(stack: &[Container]) -> bool {
+    matches!(stack, [.., Container::Object(key), Container::Array] if key == "cells")
 }
