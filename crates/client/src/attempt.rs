@@ -134,9 +134,7 @@ impl Attempt<'_> {
             grpc.ready().await.map_err(|error| AttemptError::connect_failed(client, &node.address, &error))?;
             let result = grpc.unary(request, PathAndQuery::from_static(self.raw.path), BytesCodec).await;
             result.map_err(|status| match (&token, final_error(&status)) {
-                (TokenDecision::Withheld, ClientError::NotSignedIn { .. }) => {
-                    failed(other_cluster_status(&node.address))
-                }
+                (TokenDecision::Withheld, ClientError::NotSignedIn(_)) => failed(other_cluster_status(&node.address)),
                 _ => failed(status),
             })
         };

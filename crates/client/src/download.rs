@@ -202,7 +202,7 @@ impl PartialFile {
             // Delete the corrupt file, so that a later download doesn't resume from it.
             let _ = fs::remove_file(&self.path);
             let message = format!("{} arrived damaged", file.name);
-            return Err(ClientError::DigestMismatch { message });
+            return Err(ClientError::DigestMismatch(message));
         }
         let stored = async {
             self.file.flush().await?;

@@ -52,11 +52,8 @@ pub enum ClientError {
         rows: Vec<BadRow>,
     },
     /// The token is missing, unknown, expired or revoked.
-    #[error("{message}")]
-    NotSignedIn {
-        /// The human-readable message.
-        message: String,
-    },
+    #[error("{0}")]
+    NotSignedIn(String),
     /// No node could handle the request before the deadline. Either nothing was changed, or the request is safe to
     /// repeat.
     #[error("{}{message}", if reason == Reason::Unreachable.as_str() { "cannot reach the server: " } else { "" })]
@@ -81,29 +78,17 @@ pub enum ClientError {
         advice: Option<String>,
     },
     /// The cluster didn't respond, so the work was queued in the outbox. It is not submitted yet.
-    #[error("{message}")]
-    Queued {
-        /// The human-readable message.
-        message: String,
-    },
+    #[error("{0}")]
+    Queued(String),
     /// The assignment is closed. The cluster saved the work as a late-work request instead of a submission.
-    #[error("{message}")]
-    PastLockDate {
-        /// The human-readable message.
-        message: String,
-    },
+    #[error("{0}")]
+    PastLockDate(String),
     /// The arguments are invalid.
-    #[error("{message}")]
-    Usage {
-        /// The human-readable message.
-        message: String,
-    },
+    #[error("{0}")]
+    Usage(String),
     /// A local file can't be used, for example because it is too large.
-    #[error("{message}")]
-    LocalFile {
-        /// The human-readable message.
-        message: String,
-    },
+    #[error("{0}")]
+    LocalFile(String),
     /// The client itself found that it can't go on. Unlike a refusal, this gets no standard advice, and never counts as
     /// the cluster's answer to a write.
     #[error("{message}")]
@@ -114,17 +99,11 @@ pub enum ClientError {
         message: String,
     },
     /// This machine lacks something, or another program on it failed, such as git or the sandbox.
-    #[error("{message}")]
-    Environment {
-        /// The human-readable message.
-        message: String,
-    },
+    #[error("{0}")]
+    Environment(String),
     /// An assignment's tests or their reference solution don't work.
-    #[error("{message}")]
-    Autograder {
-        /// The human-readable message.
-        message: String,
-    },
+    #[error("{0}")]
+    Autograder(String),
     /// Tests couldn't be started on this machine. To scripts, asking for tests that aren't public is invalid usage, and
     /// the other obstacles are faults of the environment.
     #[error("{message}")]
@@ -135,17 +114,11 @@ pub enum ClientError {
         message: String,
     },
     /// The user's connection ended, or a signal stopped the command.
-    #[error("{message}")]
-    Interrupted {
-        /// The human-readable message.
-        message: String,
-    },
+    #[error("{0}")]
+    Interrupted(String),
     /// A bug in Lectern, such as a task that panicked or a malformed response.
-    #[error("{message}")]
-    Internal {
-        /// The human-readable message.
-        message: String,
-    },
+    #[error("{0}")]
+    Internal(String),
     /// Reading or writing a local file failed.
     #[error("{}: {source}", path.display())]
     Io {
@@ -155,32 +128,29 @@ pub enum ClientError {
         source: io::Error,
     },
     /// A file doesn't match its digest. The file either changed while being read or was corrupted in transit.
-    #[error("{message}")]
-    DigestMismatch {
-        /// The human-readable message.
-        message: String,
-    },
+    #[error("{0}")]
+    DigestMismatch(String),
 }
 
 impl ClientError {
     /// Creates an error for an invalid argument.
     pub fn usage(message: impl Into<String>) -> Self {
-        Self::Usage { message: message.into() }
+        Self::Usage(message.into())
     }
 
     /// Creates an error for a local file that can't be used.
     pub fn local_file(message: impl Into<String>) -> Self {
-        Self::LocalFile { message: message.into() }
+        Self::LocalFile(message.into())
     }
 
     /// Creates an error for a missing or failing program, or another fault of this machine.
     pub fn environment(message: impl Into<String>) -> Self {
-        Self::Environment { message: message.into() }
+        Self::Environment(message.into())
     }
 
     /// Creates an error for tests or a reference solution that don't work.
     pub fn autograder(message: impl Into<String>) -> Self {
-        Self::Autograder { message: message.into() }
+        Self::Autograder(message.into())
     }
 
     /// Creates an error for tests that couldn't be started on this machine.
@@ -190,12 +160,12 @@ impl ClientError {
 
     /// Creates an error for a command that was stopped before it finished.
     pub fn interrupted(message: impl Into<String>) -> Self {
-        Self::Interrupted { message: message.into() }
+        Self::Interrupted(message.into())
     }
 
     /// Creates an error for something that only a bug can cause.
     pub fn internal(message: impl Into<String>) -> Self {
-        Self::Internal { message: message.into() }
+        Self::Internal(message.into())
     }
 
     /// Creates an error for a check that failed in the client. The message must say what to do.
@@ -277,20 +247,20 @@ impl ClientError {
     pub fn exit_code(&self) -> u8 {
         match self {
             Self::Refused { reason, .. } if reason == Reason::OtherCluster.as_str() => 3,
-            Self::Usage { .. } | Self::TestsNotRun { obstacle: TestObstacle::NoPublicTests, .. } => 2,
+            Self::Usage(_) | Self::TestsNotRun { obstacle: TestObstacle::NoPublicTests, .. } => 2,
             Self::Refused { .. }
             | Self::Io { .. }
-            | Self::LocalFile { .. }
+            | Self::LocalFile(_)
             | Self::Rejected { .. }
-            | Self::Environment { .. }
-            | Self::Autograder { .. }
+            | Self::Environment(_)
+            | Self::Autograder(_)
             | Self::TestsNotRun { .. }
-            | Self::Interrupted { .. }
-            | Self::Internal { .. }
-            | Self::DigestMismatch { .. } => 1,
-            Self::NotSignedIn { .. } => 3,
+            | Self::Interrupted(_)
+            | Self::Internal(_)
+            | Self::DigestMismatch(_) => 1,
+            Self::NotSignedIn(_) => 3,
             Self::Unreachable { .. } => 4,
-            Self::Queued { .. } | Self::PastLockDate { .. } => 5,
+            Self::Queued(_) | Self::PastLockDate(_) => 5,
             Self::OutcomeUnknown { .. } => 6,
         }
     }
@@ -299,23 +269,21 @@ impl ClientError {
     pub fn reason(&self) -> &str {
         match self {
             Self::Refused { reason, .. } | Self::Unreachable { reason, .. } => reason,
-            Self::NotSignedIn { .. } => Reason::NotSignedIn.as_str(),
-            Self::Queued { .. } => Reason::Queued.as_str(),
-            Self::PastLockDate { .. } => Reason::PastLockDate.as_str(),
+            Self::NotSignedIn(_) => Reason::NotSignedIn.as_str(),
+            Self::Queued(_) => Reason::Queued.as_str(),
+            Self::PastLockDate(_) => Reason::PastLockDate.as_str(),
             Self::OutcomeUnknown { .. } => Reason::OutcomeUnknown.as_str(),
-            Self::Usage { .. } | Self::TestsNotRun { obstacle: TestObstacle::NoPublicTests, .. } => {
-                Reason::Usage.as_str()
-            }
+            Self::Usage(_) | Self::TestsNotRun { obstacle: TestObstacle::NoPublicTests, .. } => Reason::Usage.as_str(),
             // Scripts know one reason for all files and programs on this machine.
             Self::Io { .. }
-            | Self::LocalFile { .. }
-            | Self::Environment { .. }
-            | Self::Autograder { .. }
+            | Self::LocalFile(_)
+            | Self::Environment(_)
+            | Self::Autograder(_)
             | Self::TestsNotRun { .. } => Reason::LocalFile.as_str(),
             Self::Rejected { reason, .. } => reason.as_str(),
-            Self::Interrupted { .. } => Reason::Cancelled.as_str(),
-            Self::Internal { .. } => Reason::Internal.as_str(),
-            Self::DigestMismatch { .. } => Reason::DigestMismatch.as_str(),
+            Self::Interrupted(_) => Reason::Cancelled.as_str(),
+            Self::Internal(_) => Reason::Internal.as_str(),
+            Self::DigestMismatch(_) => Reason::DigestMismatch.as_str(),
         }
     }
 
@@ -356,7 +324,7 @@ impl ClientError {
             Self::Refused { reason, metadata, .. } => {
                 metadata.get(ADVICE_KEY).cloned().unwrap_or_else(|| refusal_advice(reason).into())
             }
-            Self::NotSignedIn { .. } => "sign in with `sign-in USERNAME`".into(),
+            Self::NotSignedIn(_) => "sign in with `sign-in USERNAME`".into(),
             Self::Unreachable { advice: Some(advice), .. } | Self::OutcomeUnknown { advice: Some(advice), .. } => {
                 advice.clone()
             }
@@ -365,20 +333,20 @@ impl ClientError {
                 "repeat it: that continues this attempt, and nothing is done twice".into()
             }
             Self::OutcomeUnknown { key: None, .. } => "repeat it: only the new answer counts".into(),
-            Self::Queued { .. } => {
+            Self::Queued(_) => {
                 "`outbox list` shows the queued work, `outbox send` submits it, `outbox delete` deletes it".into()
             }
-            Self::PastLockDate { .. } => "`late-work list COURSE` shows your instructor's decision".into(),
-            Self::Usage { .. } => "see --help".into(),
-            Self::LocalFile { .. }
+            Self::PastLockDate(_) => "`late-work list COURSE` shows your instructor's decision".into(),
+            Self::Usage(_) => "see --help".into(),
+            Self::LocalFile(_)
             | Self::Rejected { .. }
-            | Self::Environment { .. }
-            | Self::Autograder { .. }
+            | Self::Environment(_)
+            | Self::Autograder(_)
             | Self::TestsNotRun { .. }
-            | Self::Interrupted { .. }
-            | Self::Internal { .. } => String::new(),
+            | Self::Interrupted(_)
+            | Self::Internal(_) => String::new(),
             Self::Io { source, .. } => io_advice(source.kind()).into(),
-            Self::DigestMismatch { .. } => "try again, and do not change the files while it runs".into(),
+            Self::DigestMismatch(_) => "try again, and do not change the files while it runs".into(),
         }
     }
 }
@@ -493,7 +461,7 @@ pub(crate) fn final_error(status: &Status) -> ClientError {
     if status.code() == Code::Unauthenticated
         && matches!(Reason::named(&reason), Some(Reason::NotSignedIn | Reason::Unauthenticated))
     {
-        return ClientError::NotSignedIn { message };
+        return ClientError::NotSignedIn(message);
     }
     let rows = status.get_details_bad_request().map_or_default(|bad| bad.field_violations);
     let rows = rows.into_iter().map(|row| BadRow { location: row.field, message: row.description }).collect();

@@ -246,7 +246,7 @@ pub(crate) async fn submit_with_journal(
             }
             Err(error) => {
                 let changed =
-                    matches!(error, ClientError::DigestMismatch { .. }) || error.is_refused_for(Reason::DigestMismatch);
+                    matches!(error, ClientError::DigestMismatch(_)) || error.is_refused_for(Reason::DigestMismatch);
                 if changed || error.is_refused_for(Reason::NewerWork) {
                     withdraw(client, &journal.keys.pledge_id).await;
                 }

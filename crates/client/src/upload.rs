@@ -190,7 +190,7 @@ fn pack(path: PathBuf, chunk: MissingChunk) -> Result<v1::PackedChunk, ClientErr
         Ok(data) => data,
         Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => {
             let message = format!("{} became shorter during the upload", path.display());
-            return Err(ClientError::DigestMismatch { message });
+            return Err(ClientError::DigestMismatch(message));
         }
         Err(error) => return Err(ClientError::io(path, error)),
     };

@@ -161,7 +161,7 @@ async fn upload_fails_if_file_shrinks() {
     let session = pledge(&client, &files).await;
     fs::write(fixture.path("big"), b"short").unwrap();
     let error = upload(&client, session, &files, &|_| {}).await.unwrap_err();
-    assert!(matches!(error, ClientError::DigestMismatch { .. }), "{error:?}");
+    assert!(matches!(error, ClientError::DigestMismatch(_)), "{error:?}");
 }
 
 fn homework(files: Vec<LocalFile>) -> NewSubmission {
@@ -504,7 +504,7 @@ async fn pledge_is_withdrawn_if_file_changes() {
         }
     };
     let error = submit_work(&cluster.client(&[0]), &fixture.dirs(), "ada", &work, &shorten).await.unwrap_err();
-    assert!(matches!(error, ClientError::DigestMismatch { .. }), "{error:?}");
+    assert!(matches!(error, ClientError::DigestMismatch(_)), "{error:?}");
     assert_eq!(cluster.received::<v1::WithdrawPledgeRequest>().len(), 1);
     assert_eq!(fixture.journals(), 0);
 }
@@ -608,7 +608,7 @@ async fn download_with_wrong_digest_is_discarded() {
     cluster.world().download = bytes(1000);
     cluster.world().download_digest = Some(vec![0; 32]);
     let error = download(&cluster.client(&[0]), "F1", &fixture.path("out"), false, &|_| {}).await.unwrap_err();
-    assert!(matches!(error, ClientError::DigestMismatch { .. }), "{error:?}");
+    assert!(matches!(error, ClientError::DigestMismatch(_)), "{error:?}");
     assert!(names_in(fixture.dir.path()).is_empty());
 }
 

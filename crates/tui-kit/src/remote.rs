@@ -63,7 +63,7 @@ impl From<&ClientError> for Failure {
             }
         }
         // The advice on usage is about the command line.
-        let advice = if matches!(error, ClientError::Usage { .. }) { String::new() } else { error.advice() };
+        let advice = if matches!(error, ClientError::Usage(_)) { String::new() } else { error.advice() };
         Self {
             message,
             advice,

@@ -70,7 +70,7 @@ pub async fn fetch(client: &Client, file: &v1::FileRef, path: &Path) -> Result<(
     if got.digest != file.digest {
         // Remove the file, since its content doesn't match the digest that it is cached under.
         let _ = fs::remove_file(path);
-        return Err(Error::DigestMismatch { message: format!("{} is another file than the leased one", file.name) });
+        return Err(Error::DigestMismatch(format!("{} is another file than the leased one", file.name)));
     }
     Ok(())
 }

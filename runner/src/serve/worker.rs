@@ -108,7 +108,7 @@ fn runner_failure(error: impl std::fmt::Display) -> Verdict {
 /// may refuse a download because the lease has expired.
 fn classify_download_error(error: Error) -> Verdict {
     match error {
-        Error::Io { .. } | Error::LocalFile { .. } | Error::Environment { .. } | Error::DigestMismatch { .. } => {
+        Error::Io { .. } | Error::LocalFile(_) | Error::Environment(_) | Error::DigestMismatch(_) => {
             runner_failure(error)
         }
         other => Verdict::GivenBack(other.to_string()),

@@ -194,8 +194,7 @@ async fn activate(client: &Client, username: &str, code: &str) -> Result<String,
         match client.call(request).await {
             Ok(response) => return Ok(response.token),
             // Either activation didn't happen, or this response was lost too. Try again.
-            Err(ClientError::NotSignedIn { .. } | ClientError::Refused { .. } | ClientError::OutcomeUnknown { .. }) => {
-            }
+            Err(ClientError::NotSignedIn(_) | ClientError::Refused { .. } | ClientError::OutcomeUnknown { .. }) => {}
             Err(error) => return Err(error.to_string()),
         }
     }

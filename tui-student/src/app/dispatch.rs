@@ -35,7 +35,7 @@ pub async fn run(command: Command, session: &Session) -> Result<()> {
 
 /// Returns true if queued work would meet the same error.
 fn blocks_queued_work(error: &Error) -> bool {
-    matches!(error, Error::NotSignedIn { .. }) || error.is_refused_for(Reason::DisksFull)
+    matches!(error, Error::NotSignedIn(_)) || error.is_refused_for(Reason::DisksFull)
 }
 
 /// Returns true if the user is signed in, and the subcommand reached the cluster.

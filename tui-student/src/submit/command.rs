@@ -451,13 +451,11 @@ fn late_work_error(
     let barred = found.filter(|found| earn_back::offer(found, at_ms).is_some());
     let barred = barred.and_then(|found| earn_back::status(found, at_ms, text::time));
     let reason = barred.or(unpaid).unwrap_or_else(|| format!("{assignment} is closed."));
-    Error::PastLockDate {
-        message: format!(
-            "NOT submitted: {reason}\nYour work is kept as late-work request {}. Your instructor decides whether to \
+    Error::PastLockDate(format!(
+        "NOT submitted: {reason}\nYour work is kept as late-work request {}. Your instructor decides whether to \
              accept it.",
-            request.request_id
-        ),
-    }
+        request.request_id
+    ))
 }
 
 #[cfg(test)]

@@ -28,7 +28,7 @@ impl Query for UnsentWork {
         let mut files = match folder::digests(&path, &name).await {
             Ok(files) => files,
             // The folder is empty or gone.
-            Err(Error::LocalFile { .. }) => return Ok(Vec::new()),
+            Err(Error::LocalFile(_)) => return Ok(Vec::new()),
             Err(error) => return Err(error),
         };
 

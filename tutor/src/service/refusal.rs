@@ -33,7 +33,7 @@ pub(super) fn refuse<T>(out: &UnboundedSender<Result<T, Status>>, refused: Statu
 pub(super) fn from_cluster_error(error: &ClientError) -> Status {
     let code = match error {
         ClientError::Refused { code, .. } => *code,
-        ClientError::NotSignedIn { .. } => Code::Unauthenticated,
+        ClientError::NotSignedIn(_) => Code::Unauthenticated,
         ClientError::Unreachable { .. } | ClientError::OutcomeUnknown { .. } => Code::Unavailable,
         _ => Code::Internal,
     };

@@ -110,7 +110,7 @@ async fn run(mode: Mode, session: &Session) -> Result<()> {
     };
     result.map_err(|error| match error {
         // This program has no sign-in subcommand, so point the user to `lectern-student`.
-        Error::NotSignedIn { message } => {
+        Error::NotSignedIn(message) => {
             Error::rejected(Reason::NotSignedIn, format!("{message}; sign in with `lectern-student sign-in USERNAME`"))
         }
         other => other,

@@ -301,7 +301,7 @@ impl Session {
         match error {
             // A screen may have connected or signed in since the profile was read.
             other if self.screen.is_some() => other,
-            Error::NotSignedIn { .. } if !self.client.has_token() => self.not_signed_in_error(),
+            Error::NotSignedIn(_) if !self.client.has_token() => self.not_signed_in_error(),
             other if self.identity.endpoints.is_empty() => explain_missing_address(other),
             other => other,
         }
@@ -448,7 +448,7 @@ impl Session {
     /// Returns the "not signed in" error, or a more specific error if the profile doesn't exist.
     fn not_signed_in_error(&self) -> Error {
         if self.identity.profile_is_known {
-            Error::NotSignedIn { message: "you are not signed in".into() }
+            Error::NotSignedIn("you are not signed in".into())
         } else {
             self.profiles.no_such_profile(&self.identity.profile)
         }

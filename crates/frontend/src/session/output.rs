@@ -212,7 +212,7 @@ mod tests {
     fn formats_advice_as_sentence() {
         assert_eq!(to_sentence("check the path"), "Check the path.");
         assert_eq!(to_sentence("`outbox list` shows it."), "`outbox list` shows it.");
-        let message = error_text(&Error::NotSignedIn { message: "you are not signed in".into() });
+        let message = error_text(&Error::NotSignedIn("you are not signed in".into()));
         assert_eq!(message, "error: you are not signed in\nSign in with `sign-in USERNAME`.");
     }
 

@@ -174,7 +174,7 @@ pub async fn call_with_key<P: SharedScreens, Q: Call>(
 /// Converts a client error to a `Failure`. If the session has ended, also notifies the model, which prompts the user to
 /// sign in again.
 pub async fn check_auth<P: SharedScreens, T>(outcome: Result<T, ClientError>, reply: &Reply<P>) -> Result<T, Failure> {
-    if let Err(ClientError::NotSignedIn { .. }) = outcome {
+    if let Err(ClientError::NotSignedIn(_)) = outcome {
         let message = P::message(Message::Account(account::Message::SessionEnded));
         reply.feed().send(Incoming::Message { to: None, request: RequestId::default(), message }).await;
     }

@@ -41,7 +41,7 @@ pub async fn clear(target: &Course, live: &Live, files: &mut Files, session: &Se
     for assignment in assignments {
         let cleared = Box::pin(clear_assignment(&gate, assignment, target, &live.course, files, session)).await;
         match cleared {
-            Err(Error::LocalFile { message }) => {
+            Err(Error::LocalFile(message)) => {
                 mistakes.push(Error::local_file(format!("{}: {message}", assignment.slug)));
             }
             cleared => cleared?,

@@ -77,7 +77,7 @@ pub async fn run(
 }
 
 fn with_part(mut error: Error, step: &Step) -> Error {
-    if let Error::Refused { message, .. } | Error::LocalFile { message } = &mut error {
+    if let Error::Refused { message, .. } | Error::LocalFile(message) = &mut error {
         *message = format!("{}: {message}", step.part);
     }
     error

@@ -54,7 +54,7 @@ pub async fn queue(work: &NewSubmission, cause: Error, session: &Session) -> Err
         Ok(item) if cause.is_refused_for(Reason::DisksFull) => {
             Error::refused(Code::ResourceExhausted, Reason::DisksFull, queued_message(&cause, &item.id))
         }
-        Ok(item) => Error::Queued { message: queued_message(&cause, &item.id) },
+        Ok(item) => Error::Queued(queued_message(&cause, &item.id)),
         // Queueing failed too. Warn about that, but return the original error, which matters more.
         Err(queue_error) => {
             output::note(&format!("warning: your work could not be queued either: {queue_error}"));
@@ -180,7 +180,7 @@ impl SendReport {
                 self.lines.push(sent_message(item, &outcome));
                 self.sent.push(sent_json(item, &outcome));
                 if matches!(outcome, Delivered::LateWork(_)) {
-                    self.failed = Some(Error::PastLockDate { message: format!("{label} is NOT submitted") });
+                    self.failed = Some(Error::PastLockDate(format!("{label} is NOT submitted")));
                 }
             }
             Ok(None) => self.lines.push(format!("Another program is submitting {label}.")),

@@ -202,7 +202,7 @@ async fn sign_out(session: &Session) -> Result<()> {
     let result = session.call(v1::SignOutRequest {}).await;
     // If the server does not know the token, the user is already signed out.
     match result {
-        Ok(_) | Err(Error::NotSignedIn { .. }) => {}
+        Ok(_) | Err(Error::NotSignedIn(_)) => {}
         Err(error) => return Err(error),
     }
     if !session.identity().token_is_explicit {

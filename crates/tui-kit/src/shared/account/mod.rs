@@ -405,7 +405,7 @@ async fn complete_sign_in(
 async fn sign_out(session: &Session) -> Result<SignedOut, ClientError> {
     let signed_out = match session.call(v1::SignOutRequest {}).await {
         // If the cluster no longer knows the token, the user is already signed out.
-        Ok(_) | Err(ClientError::NotSignedIn { .. }) => SignedOut::Confirmed,
+        Ok(_) | Err(ClientError::NotSignedIn(_)) => SignedOut::Confirmed,
         // The next user of a shared computer must not get this account, even during an outage.
         Err(error) if error.is_transient() => SignedOut::Locally,
         Err(error) => return Err(error),

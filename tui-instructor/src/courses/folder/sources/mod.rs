@@ -253,7 +253,7 @@ pub async fn record(steps: &[Step], files: &mut Files, allow_setup: bool, sessio
         };
         match recorded {
             // The runner has printed its reason.
-            Err(Error::Autograder { .. }) => {
+            Err(Error::Autograder(_)) => {
                 for hint in failure_hints(key, &source) {
                     output::note(&format!("note: {hint}"));
                 }
