@@ -16,7 +16,7 @@ use lectern_client::setup::{InvalidJoinToken, JoinTokenText, files};
 use lectern_proto::v1::{CertificateAuthority, JoinRequest, JoinResponse};
 use lectern_raft::Identity;
 use lectern_rpc::v1::membership_service_client::MembershipServiceClient;
-use lectern_tls::{Connector, ProgramTls, Trust};
+use lectern_tls::Trust;
 use tonic::transport::Endpoint;
 use tonic::{Code, Status};
 
@@ -241,10 +241,7 @@ async fn request_join(
 
 async fn call_join(contact: &str, token: &JoinTokenText, request: &JoinRequest) -> Result<JoinResponse, Status> {
     let trust = token.authority.map_or(Trust::Loopback, Trust::Fingerprint);
-    let connector = match ProgramTls::new(&trust, None) {
-        Some(tls) => Connector::tls(move || tls.config()).without_proxy(),
-        None => Connector::plaintext(),
-    };
+    let connector = trust.node_connector(None).without_proxy();
     connector.resolve(contact).await;
     let unreachable = |error: tonic::transport::Error| peer::error_to_status(&error, Code::Unavailable);
     let endpoint = Endpoint::from_shared(format!("http://{contact}")).map_err(unreachable)?;

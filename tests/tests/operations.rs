@@ -12,7 +12,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::{Class, Cluster, RunResult, wait};
 use lectern_tls::certs::{Authority, ValidityPeriod};
-use lectern_tls::{ClientConfig, OwnCertificate, ProgramTls, Trust};
+use lectern_tls::{ClientConfig, OwnCertificate, Trust};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
@@ -59,7 +59,7 @@ fn documented_metrics_exist_at_startup() {
 
 /// Fetches `/metrics` from a local port over TLS, with an optional client certificate. Returns the raw HTTP response.
 async fn scrape_metrics(port: u16, trust: &Trust, certificate: Option<&OwnCertificate>) -> std::io::Result<String> {
-    let mut config = ClientConfig::clone(&ProgramTls::new(trust, certificate).expect("TLS").config());
+    let mut config = ClientConfig::clone(&trust.node_config(certificate).expect("TLS"));
     config.alpn_protocols = vec![b"http/1.1".to_vec()];
     let tcp = TcpStream::connect(("127.0.0.1", port)).await?;
     let name = ServerName::try_from("127.0.0.1").expect("an address");

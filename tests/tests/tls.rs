@@ -15,7 +15,7 @@ use lectern_tests::program::run_to_completion;
 use lectern_tests::proxy::Proxy;
 use lectern_tests::{Class, Cluster, Person, wait};
 use lectern_tls::certs::{Authority, ValidityPeriod};
-use lectern_tls::{Connector, Material, OwnCertificate, Paths, ProgramTls, Trust};
+use lectern_tls::{Connector, Material, OwnCertificate, Paths, Trust};
 use prost::Message as _;
 use tonic::transport::Endpoint;
 
@@ -178,10 +178,7 @@ fn peer_listener_accepts_only_cluster_nodes() {
         runtime.block_on(async { tokio::time::timeout(TIMEOUT, attempt).await }).expect("an answer")
     };
     let trust = Trust::from_file(&cluster.certs_dir().join("ca.pem")).expect("the CA certificate loads");
-    let as_program = |identity: Option<OwnCertificate>| {
-        let tls = ProgramTls::new(&trust, identity.as_ref()).expect("a trust");
-        Connector::tls(move || tls.config())
-    };
+    let as_program = |identity: Option<OwnCertificate>| trust.node_connector(identity.as_ref());
     handshake(as_program(None)).expect_err("a peer without a certificate is rejected");
     await_log_line(&cluster, 1, &["refused a connection", "peers", "has no certificate", "127."]);
 

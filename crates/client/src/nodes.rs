@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use lectern_tls::{Connector, ProgramTls, Trust};
+use lectern_tls::{Connector, Trust};
 use tokio::time::Instant;
 
 use crate::address::{normalise_endpoint, resolve_trust};
@@ -59,10 +59,7 @@ pub(crate) struct Nodes {
 impl Nodes {
     pub(crate) fn new(options: &ClientOptions) -> Result<Self, ClientError> {
         let trust = resolve_trust(&options.endpoints, &options.trust)?;
-        let connector = match ProgramTls::new(&trust, options.certificate.as_ref()) {
-            Some(tls) => Connector::tls(move || tls.config()),
-            None => Connector::plaintext(),
-        };
+        let connector = trust.node_connector(options.certificate.as_ref());
         let mut state = NodesState {
             trust,
             connector: connector.with_source(options.source_address),

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use lectern_proto::v1;
 use lectern_rpc::v1::tutor_service_client::TutorServiceClient;
-use lectern_tls::{Connector, ProgramTls};
+use lectern_tls::Connector;
 use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Request, Response, Status, Streaming};
 
@@ -189,8 +189,8 @@ impl Client {
         let on_this_machine = address
             .parse::<ClusterAddress>()
             .is_ok_and(|address| is_loopback(&address.host) && address.others.is_empty());
-        let connector = match (tutor.secure, ProgramTls::for_tutors(&self.trust())) {
-            (true, Some(tls)) => Connector::tls(move || tls.config()),
+        let connector = match (tutor.secure, self.trust().tutor_connector()) {
+            (true, Some(connector)) => connector,
             (true, None) => {
                 let message = "it uses TLS, and this machine does not know the cluster's certificate authority; run `connect` with an address with #sha256:…";
                 return Err(unreachable(message.into()));

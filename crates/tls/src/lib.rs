@@ -56,7 +56,7 @@ pub use material::{Accepts, Material, MaterialError, Paths};
 pub use name::{MAX_NAME_LEN, Name, is_operator_name};
 pub use rustls::{ClientConfig, ServerConfig};
 pub use stream::{ClientStream, Io, Problem};
-pub use trust::{OwnCertificate, ProgramTls, Trust};
+pub use trust::{OwnCertificate, Trust};
 pub use untrusted::Untrusted;
 pub use web::{NoAuthority, certificate_error, is_loopback, root_cause, web_client, web_client_config};
 

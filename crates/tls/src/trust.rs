@@ -7,7 +7,7 @@ use rustls::ClientConfig;
 
 use crate::material::{Signer, client_config};
 use crate::verify::ExpectedServer;
-use crate::{Chain, Fingerprint, MaterialError, read_certificates};
+use crate::{Chain, Connector, Fingerprint, MaterialError, read_certificates};
 
 /// How a client program verifies that a server belongs to its cluster.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -46,30 +46,23 @@ impl Trust {
     pub fn is_secure(&self) -> bool {
         *self != Self::Loopback
     }
-}
 
-/// A client program's TLS configuration: the CAs that it trusts, and its client certificate, if any.
-#[derive(Clone, Debug)]
-pub struct ProgramTls {
-    config: Arc<ClientConfig>,
-}
-
-impl ProgramTls {
     /// Builds the configuration for connecting to nodes. `identity` is an optional operator certificate. Returns `None`
     /// for [`Trust::Loopback`].
-    pub fn new(trust: &Trust, identity: Option<&OwnCertificate>) -> Option<Self> {
+    pub fn node_config(&self, identity: Option<&OwnCertificate>) -> Option<Arc<ClientConfig>> {
         let signer = identity.map(|identity| identity.0.clone());
-        trust.is_secure().then(|| Self { config: client_config(ExpectedServer::AnyNode(trust.clone()), signer) })
+        self.is_secure().then(|| client_config(ExpectedServer::AnyNode(self.clone()), signer))
     }
 
-    /// Builds a configuration that only accepts tutors as servers. Returns `None` for [`Trust::Loopback`].
-    pub fn for_tutors(trust: &Trust) -> Option<Self> {
-        trust.is_secure().then(|| Self { config: client_config(ExpectedServer::AnyTutor(trust.clone()), None) })
+    /// Returns a connector to nodes, which uses TLS unless this is [`Trust::Loopback`].
+    pub fn node_connector(&self, identity: Option<&OwnCertificate>) -> Connector {
+        self.node_config(identity).map_or_else(Connector::plaintext, |config| Connector::tls(move || config.clone()))
     }
 
-    /// Returns the rustls configuration to connect with.
-    pub fn config(&self) -> Arc<ClientConfig> {
-        self.config.clone()
+    /// Returns a connector that only accepts tutors as servers, or `None` for [`Trust::Loopback`].
+    pub fn tutor_connector(&self) -> Option<Connector> {
+        let config = self.is_secure().then(|| client_config(ExpectedServer::AnyTutor(self.clone()), None))?;
+        Some(Connector::tls(move || config.clone()))
     }
 }
 

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use lectern_tls::certs::{Authority, Issued, ValidityPeriod};
 use lectern_tls::{
     Accepts, ClientConfig, Connector, Fingerprint, Material, MaterialError, Name, OwnCertificate, Paths, Problem,
-    ProgramTls, Trust, Untrusted,
+    Trust, Untrusted,
 };
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpListener;
@@ -65,7 +65,7 @@ impl Cluster {
 
     /// Returns the connector of a program that trusts this cluster's fingerprint.
     fn program(&self, identity: Option<&OwnCertificate>) -> Connector {
-        program_connector(&self.trust_by_fingerprint(), identity)
+        self.trust_by_fingerprint().node_connector(identity)
     }
 
     fn issue_node(&self, node: u64) -> Issued {
@@ -77,14 +77,9 @@ impl Cluster {
     }
 }
 
-fn program_connector(trust: &Trust, identity: Option<&OwnCertificate>) -> Connector {
-    let tls = ProgramTls::new(trust, identity).unwrap();
-    Connector::tls(move || tls.config())
-}
-
 /// Returns a connector for a metrics collector, which uses HTTP/1.1.
 fn collector_connector(cluster: &Cluster, identity: Option<&OwnCertificate>) -> Connector {
-    let mut config = ClientConfig::clone(&ProgramTls::new(&cluster.trust_by_fingerprint(), identity).unwrap().config());
+    let mut config = ClientConfig::clone(&cluster.trust_by_fingerprint().node_config(identity).unwrap());
     config.alpn_protocols = vec![b"http/1.1".to_vec()];
     let config = Arc::new(config);
     Connector::tls(move || config.clone())
@@ -133,7 +128,7 @@ async fn client_connects_to_node_with_trusted_ca() {
     let cluster = Cluster::new("C1");
     let node = cluster.node(1);
     for trust in [cluster.trust_by_fingerprint(), cluster.trust_by_ca_file()] {
-        let results = handshake(&node, Accepts::Everybody, program_connector(&trust, None)).await;
+        let results = handshake(&node, Accepts::Everybody, trust.node_connector(None)).await;
         assert_eq!(results, (Ok(()), Ok(None)));
     }
 }
@@ -153,8 +148,7 @@ async fn mismatch_error_includes_both_fingerprints() {
 #[tokio::test]
 async fn rejects_node_signed_by_untrusted_ca() {
     let (cluster, other) = (Cluster::new("C1"), Cluster::new("C1"));
-    let results =
-        handshake(&cluster.node(1), Accepts::Everybody, program_connector(&other.trust_by_ca_file(), None)).await;
+    let results = handshake(&cluster.node(1), Accepts::Everybody, other.trust_by_ca_file().node_connector(None)).await;
     assert_eq!(results.0, Err(Problem::Untrusted(Untrusted::UnknownAuthority)));
     // A CA's certificate is public, so an impostor can append that certificate to a chain that the CA didn't sign.
     let issued = cluster.issue_node(2);
@@ -273,7 +267,7 @@ async fn existing_clients_connect_after_ca_rotation() {
     assert_eq!(newest.trusted_count(), 3);
     let after = cluster.node(2);
     for trust in [old, old_file, cluster.trust_by_fingerprint(), cluster.trust_by_ca_file()] {
-        let results = handshake(&after, Accepts::Everybody, program_connector(&trust, None)).await;
+        let results = handshake(&after, Accepts::Everybody, trust.node_connector(None)).await;
         assert_eq!(results.0, Ok(()), "{trust:?}");
     }
     // While the old and new CAs are both trusted, nodes can connect no matter which CA signed their certificates.

@@ -9,7 +9,6 @@ use http::uri::PathAndQuery;
 use lectern_client::{Trust, v1};
 use lectern_rpc::Call;
 use lectern_rpc::v1::cluster_service_client::ClusterServiceClient;
-use lectern_tls::{Connector, ProgramTls};
 use tokio::task::JoinSet;
 use tonic::client::Grpc;
 use tonic::metadata::MetadataValue;
@@ -43,8 +42,7 @@ pub struct Nodes {
 impl Nodes {
     /// Creates the channels. Each connects on first use.
     pub fn new(addresses: &Addresses, trust: &Trust) -> Result<Self, String> {
-        let connector =
-            ProgramTls::new(trust, None).map_or_else(Connector::plaintext, |tls| Connector::tls(move || tls.config()));
+        let connector = trust.node_connector(None);
         let channel = |slot| {
             let endpoint = Endpoint::from_shared(format!("http://{}", addresses.client(slot)));
             endpoint.map_err(|error| error.to_string()).map(|endpoint| {

@@ -16,7 +16,7 @@ use lectern_frontend::features::cluster::Cluster;
 use lectern_frontend::session::{Error, Result, Session};
 use lectern_frontend::text;
 use lectern_proto::v1::{ListWorkersRequest, ListWorkersResponse, WorkerKind, WorkerStatus};
-use lectern_tls::{Connector, ProgramTls};
+use lectern_tls::Connector;
 pub use queue::Queue;
 use serde_json::{Value, json};
 
@@ -154,10 +154,7 @@ pub async fn run(session: &Session, local_node: LocalNode) -> Result<()> {
 /// Connects to a tutor as a student's program would, which also verifies its certificate.
 async fn probe(tutor: &WorkerStatus, trust: &Trust) -> std::result::Result<(), String> {
     let address = tutor.address.parse::<ClusterAddress>().map_err(|error| error.to_string())?;
-    let connector = match ProgramTls::for_tutors(trust).filter(|_| tutor.secure) {
-        Some(tls) => Connector::tls(move || tls.config()),
-        None => Connector::plaintext(),
-    };
+    let connector = trust.tutor_connector().filter(|_| tutor.secure).unwrap_or_else(Connector::plaintext);
     connector.resolve(&tutor.address).await;
     match tokio::time::timeout(PROBE_TIMEOUT, connector.connect(&address.host, address.port)).await {
         Ok(connected) => connected.map(drop).map_err(|error| error.to_string()),

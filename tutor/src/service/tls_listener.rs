@@ -175,7 +175,7 @@ impl AsyncWrite for Connection {
 #[cfg(test)]
 mod tests {
     use lectern_tls::certs::{Authority, ValidityPeriod};
-    use lectern_tls::{Connector, Fingerprint, Problem, ProgramTls, Trust, Untrusted};
+    use lectern_tls::{Connector, Fingerprint, Problem, Trust, Untrusted};
     use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
     use tokio_stream::StreamExt as _;
 
@@ -195,8 +195,8 @@ mod tests {
         port
     }
 
-    async fn call(port: u16, tls: ProgramTls) -> io::Result<String> {
-        let mut stream = Connector::tls(move || tls.config()).connect("127.0.0.1", port).await?;
+    async fn call(port: u16, connector: Connector) -> io::Result<String> {
+        let mut stream = connector.connect("127.0.0.1", port).await?;
         let mut greeting = String::new();
         stream.read_to_string(&mut greeting).await?;
         Ok(greeting)
@@ -227,10 +227,9 @@ mod tests {
         let port = greet(Certificate::load(paths, Accepts::Everybody).expect("the certificate loads")).await;
         let fingerprint: Fingerprint = authority.fingerprint();
         let trust = Trust::Fingerprint(fingerprint);
-        assert_eq!(call(port, ProgramTls::for_tutors(&trust).expect("TLS")).await.expect("in"), "hello");
-        let as_node = call(port, ProgramTls::new(&trust, None).expect("TLS"))
-            .await
-            .expect_err("a tutor certificate is not valid for a node");
+        assert_eq!(call(port, trust.tutor_connector().expect("TLS")).await.expect("in"), "hello");
+        let as_node =
+            call(port, trust.node_connector(None)).await.expect_err("a tutor certificate is not valid for a node");
         let Some(Problem::Untrusted(Untrusted::NotANode { found })) = Problem::from_io_error(&as_node) else {
             panic!("{as_node}")
         };
