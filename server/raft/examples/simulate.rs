@@ -58,13 +58,11 @@ fn main() -> ExitCode {
     silence_panics();
     match args.seeds {
         Seeds::One(seed) => trace_seed(seed, &args.options),
-        Seeds::Range(mut seeds) => {
-            print_summary(&run_seeds(|| seeds.next(), args.threads, &args.options, |_| {}), args.json)
-        }
+        Seeds::Range(mut seeds) => print_summary(&run_seeds(|| seeds.next(), args.threads, &args.options), args.json),
         Seeds::For(length, from) => {
             let (end, mut seeds) = (Instant::now() + length, from..);
             let next = || if Instant::now() < end { seeds.next() } else { None };
-            print_summary(&run_seeds(next, args.threads, &args.options, |_| {}), args.json)
+            print_summary(&run_seeds(next, args.threads, &args.options), args.json)
         }
     }
 }

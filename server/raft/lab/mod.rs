@@ -14,7 +14,7 @@ use std::{
 };
 
 use lectern_raft::Failpoint;
-use lectern_raft_sim::{Counters, Ledger, Machine as _, Options, Report, Violation, roster_op_kinds, run};
+use lectern_raft_sim::{Counters, Ledger, Machine as _, Options, ROSTER_OP_KINDS, Report, Violation, run};
 
 pub use lms::Lms;
 
@@ -58,8 +58,7 @@ pub struct Summary {
 impl Summary {
     /// Returns the expected events that did not occur in any run.
     pub fn missing(&self) -> Vec<String> {
-        let kinds: Vec<&'static str> =
-            Lms::kinds().into_iter().chain(Ledger::kinds()).chain(roster_op_kinds()).collect();
+        let kinds: Vec<&'static str> = Lms::kinds().into_iter().chain(Ledger::kinds()).chain(ROSTER_OP_KINDS).collect();
         self.counters.missing(Failpoint::ALL, &kinds)
     }
 
@@ -80,14 +79,8 @@ fn to_f64(count: u64) -> f64 {
     count as f64
 }
 
-/// Uses `threads` threads to run every seed that `next` yields. Calls `on_success` with the report of each run that
-/// passes.
-pub fn run_seeds(
-    next: impl FnMut() -> Option<u64> + Send,
-    threads: usize,
-    options: &Options,
-    on_success: impl Fn(&Report) + Sync,
-) -> Summary {
+/// Uses `threads` threads to run every seed that `next` yields.
+pub fn run_seeds(next: impl FnMut() -> Option<u64> + Send, threads: usize, options: &Options) -> Summary {
     let (start, cpu) = (Instant::now(), cpu_time());
     let (next, summary) = (Mutex::new(next), Mutex::new(Summary::default()));
     let should_stop = || summary.lock().expect("the lock is not poisoned").violations.len() >= MAX_VIOLATIONS;
@@ -105,7 +98,6 @@ pub fn run_seeds(
                             if report.counters.steps < 2_000 || report.counters.faults < 3 {
                                 summary.too_easy.push(seed);
                             }
-                            on_success(&report);
                         }
                         Err(violation) => summary.violations.push(violation),
                     }

@@ -23,7 +23,7 @@ fn seed_count() -> u64 {
 fn cluster_stays_safe_and_recovers_from_faults() {
     let count = seed_count();
     let mut seeds = 0..count;
-    let summary = run_seeds(|| seeds.next(), cores(), &Options::default(), |_| {});
+    let summary = run_seeds(|| seeds.next(), cores(), &Options::default());
     let table = summary.table();
     let cpu = summary.cpu_ms_per_seed().unwrap_or_default();
     eprintln!("{table}{count} seeds in {:.1?}, {cpu:.0} ms of processor time each", summary.took);
@@ -43,7 +43,7 @@ fn cluster_stays_safe_and_recovers_from_faults() {
 fn clusters_of_every_size_convert_under_faults() {
     let mut seeds = 0..seed_count().max(UPGRADE_SEEDS);
     let options = Options { always_upgrades: true, ..Options::default() };
-    let summary = run_seeds(|| seeds.next(), cores(), &options, |_| {});
+    let summary = run_seeds(|| seeds.next(), cores(), &options);
     assert_eq!(summary.violations.first(), None);
 
     let counters = &summary.counters;

@@ -7,12 +7,11 @@
 use raft::eraftpb::EntryType;
 
 use lectern_raft::{
-    Committed, CommittedKind, Effect, Hello, Input, NodeId, Replica, Role,
+    Committed, CommittedKind, Effect, Hello, Input, NodeId, Role,
     membership::{Request, Settings, Stage},
 };
 
 use crate::{
-    SimDisk,
     checks::{Outcome, ensure},
     faults::Fault,
     machine::Machine,
@@ -22,13 +21,6 @@ use crate::{
     roster_ops::{self, Command, RosterOp},
     world::{CLUSTER, Event, World},
 };
-
-/// Tracks the disks of nodes that have asked to join.
-#[derive(Debug, Default)]
-pub(crate) struct Newcomers {
-    /// The number of disks created.
-    disks: u64,
-}
 
 impl<M: Machine> World<M> {
     /// Performs a random membership action and schedules the next one.
@@ -87,12 +79,12 @@ impl<M: Machine> World<M> {
     /// Sends a join request for a new disk, or repeats an earlier request as if its response had been lost.
     fn ask_to_join(&mut self) -> Outcome {
         let max_nodes = self.plan.churn.as_ref().map_or(0, |churn| churn.max_nodes);
-        let is_retry = self.newcomers.disks > 0 && (self.rng.chance(200) || self.nodes.len() >= max_nodes);
-        let disk = if is_retry { 1 + self.rng.below(self.newcomers.disks) } else { self.newcomers.disks + 1 };
+        let is_retry = self.joiner_disks > 0 && (self.rng.chance(200) || self.nodes.len() >= max_nodes);
+        let disk = if is_retry { 1 + self.rng.below(self.joiner_disks) } else { self.joiner_disks + 1 };
         if self.nodes.len() >= max_nodes && !is_retry {
             return Ok(());
         }
-        self.newcomers.disks = self.newcomers.disks.max(disk);
+        self.joiner_disks = self.joiner_disks.max(disk);
         let metadata = self.rng.below(1 << 16);
         self.order(Request::Join, RosterOp::Enrol { disk, metadata })
     }
@@ -200,7 +192,7 @@ impl<M: Machine> World<M> {
         let life = before.map_or(0, |node| node.generation + 1);
         let synchronous = self.rng.chance(self.plan.synchronous_permille);
         let hello = Hello { cluster_id: CLUSTER.to_owned(), epoch: self.epoch, node: id, incarnation };
-        let mut node = Node::new(hello, &[], synchronous, |config| self.plan.configure(config));
+        let mut node = Node::new(self.plan.config_for(hello), &[], synchronous);
         node.set_format(self.upgrades.led);
         (node.generation, node.joined) = (life, true);
         node.skew = i64::try_from(self.rng.below(self.plan.skew_ms + 1)).unwrap_or(0);
@@ -221,7 +213,7 @@ impl<M: Machine> World<M> {
         let entries = persist.entries();
         let changes = entries.iter().filter(|entry| entry.entry_type != EntryType::EntryNormal as i32);
         for entry in changes.filter(|entry| node.leads_in(entry.term)) {
-            let Some(status) = node.replica.as_ref().map(Replica::<SimDisk>::status) else { return Ok(()) };
+            let Some(status) = node.status() else { return Ok(()) };
             let proposed = ProposedChange {
                 leader: id,
                 entry,
@@ -242,7 +234,7 @@ impl<M: Machine> World<M> {
         if node.role.role != Role::Leader || !self.checks.members.is_removed(id) {
             return Ok(());
         }
-        let Some(status) = node.replica.as_ref().map(Replica::<SimDisk>::status) else { return Ok(()) };
+        let Some(status) = node.status() else { return Ok(()) };
         ensure(status.is_member() || status.role != Role::Leader, || format!("node {id} was removed, and leads on"))
     }
 

@@ -1,9 +1,8 @@
 //! Simulated connections. A node can only send messages to a peer once both have accepted each other's hello.
 
-use lectern_raft::{Greeting, Hello, HelloRejection, Input, NodeId, Replica};
+use lectern_raft::{Greeting, Hello, HelloRejection, Input, NodeId};
 
 use crate::{
-    SimDisk,
     checks::{Outcome, ensure},
     machine::Machine,
     world::{Event, World},
@@ -30,7 +29,7 @@ impl<M: Machine> World<M> {
     }
 
     fn greeting(&self, id: NodeId, peer: NodeId, welcomed: bool) -> Option<Greeting> {
-        let status = self.nodes[&id].replica.as_ref().map(Replica::<SimDisk>::status)?;
+        let status = self.nodes[&id].status()?;
         let hello = self.nodes[&id].config.hello.clone();
         let (configured_at, member, durable) = (status.configured_at, status.is_member(), status.durable_index);
         let history = self.nodes[&id].replica.as_ref().map(|replica| replica.histories().for_peer(peer))?;
@@ -84,7 +83,7 @@ impl<M: Machine> World<M> {
         counters.hellos_turned_away += 1;
         counters.wiped_turned_away += u64::from(self.nodes[&peer].wiped && !rejection.removed);
         let outside = |node: &NodeId| {
-            let known = self.nodes[&id].replica.as_ref().map(Replica::<SimDisk>::status);
+            let known = self.nodes[&id].status();
             known.is_some_and(|status| !lectern_raft::members(&status.conf_state).contains(node))
         };
         let gone = |node: &NodeId| self.checks.members.is_removed(*node);
@@ -119,8 +118,7 @@ impl<M: Machine> World<M> {
             let known_wiped = enrolled
                 .is_some_and(|known_wiped| *known_wiped != self.nodes[peer].config.hello.incarnation)
                 && self.connections.contains(&(*peer, id));
-            let status = node.replica.as_ref().map(Replica::<SimDisk>::status);
-            let listened = status.is_some_and(|status| {
+            let listened = node.status().is_some_and(|status| {
                 status.peers.iter().any(|status| status.node == *peer && status.silent_ms == Some(0))
             });
             ensure(!known_wiped || !listened, || {

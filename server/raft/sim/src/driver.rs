@@ -12,7 +12,7 @@ use crate::{
     checks::{Outcome, ensure},
     machine::Machine,
     node::Install,
-    world::{Event, World},
+    world::{Work, World},
 };
 
 /// Nodes compare their hash chains at every log index that is a multiple of this.
@@ -38,7 +38,6 @@ impl<M: Machine> World<M> {
     }
 
     fn run_effect(&mut self, id: NodeId, effect: Effect, feedback: &mut Vec<Input>) -> Outcome {
-        let generation = self.nodes[&id].generation;
         match effect {
             Effect::Persist(persist) => self.persist(id, persist, feedback),
             Effect::Send { to, bytes, urgent } => {
@@ -51,12 +50,12 @@ impl<M: Machine> World<M> {
                 // Occasionally delay the fetch for so long that the entries may be compacted before it runs.
                 let max_delay_ms = if self.rng.chance(100) { 500 } else { 10 };
                 let delay = self.rng.below(max_delay_ms);
-                self.schedule(delay, Event::Fetch { node: id, generation, fetch, low, high });
+                self.schedule_work(delay, id, Work::Fetch { fetch, low, high });
                 Ok(())
             }
             Effect::MakeSnapshot { to, at_least } => {
                 let delay = 5 + self.rng.below(50);
-                self.schedule(delay, Event::MakeSnapshot { node: id, generation, to, at_least });
+                self.schedule_work(delay, id, Work::MakeSnapshot { to, at_least });
                 Ok(())
             }
             Effect::SendSnapshot { to, id: snapshot, bytes } => {
@@ -159,7 +158,7 @@ impl<M: Machine> World<M> {
         }
         let Some((number, sync, batch)) = node.merge_writes() else { return Ok(()) };
         node.writer_busy = true;
-        let (generation, slow) = (node.generation, node.slow_until > self.now);
+        let slow = node.slow_until > self.now;
         self.write(id, &batch)?;
         self.failpoint(id, Failpoint::PersistWritten)?;
         // Even a healthy disk is occasionally slow.
@@ -171,7 +170,7 @@ impl<M: Machine> World<M> {
             self.plan.disk_ms
         };
         let delay = self.nodes[&id].min_write_ms + 1 + self.rng.below(max_delay_ms);
-        self.schedule(delay, Event::Written { node: id, generation, number, sync });
+        self.schedule_work(delay, id, Work::Written { number, sync });
         Ok(())
     }
 
@@ -222,8 +221,8 @@ impl<M: Machine> World<M> {
         if self.node(id).synchronous {
             feedback.extend(self.apply(id, usize::MAX)?);
         } else if !std::mem::replace(&mut self.node(id).applier_busy, true) {
-            let (generation, delay) = (self.nodes[&id].generation, self.rng.below(self.plan.apply_ms));
-            self.schedule(delay, Event::Apply { node: id, generation });
+            let delay = self.rng.below(self.plan.apply_ms);
+            self.schedule_work(delay, id, Work::Apply);
         }
         Ok(())
     }
@@ -234,8 +233,8 @@ impl<M: Machine> World<M> {
         if self.nodes[&id].apply_queue.is_empty() {
             self.node(id).applier_busy = false;
         } else {
-            let (generation, delay) = (self.nodes[&id].generation, 1 + self.rng.below(self.plan.apply_ms));
-            self.schedule(delay, Event::Apply { node: id, generation });
+            let delay = 1 + self.rng.below(self.plan.apply_ms);
+            self.schedule_work(delay, id, Work::Apply);
         }
         if self.rng.chance(50) {
             self.node(id).sync_state();

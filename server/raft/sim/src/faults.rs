@@ -309,7 +309,7 @@ impl<M: Machine> World<M> {
     /// Returns true once all initial voters have completed handshakes with each other. A cluster that loses a disk
     /// before then has to be bootstrapped again.
     pub(crate) fn all_have_met(&mut self) -> bool {
-        let met = |node: &Node<M>| node.replica.as_ref().is_some_and(|replica| replica.status().unmet.is_empty());
+        let met = |node: &Node<M>| node.status().is_some_and(|status| status.unmet.is_empty());
         self.all_met = self.all_met || self.nodes.values().all(|node| node.joined || node.is_damaged() || met(node));
         self.all_met
     }

@@ -3,15 +3,14 @@
 //! In some runs, one node stays partitioned, possibly in only one direction. These runs check that a permanently
 //! unreachable node can't block the others.
 
-use lectern_raft::{NodeId, Replica};
+use lectern_raft::NodeId;
 
 use crate::{
-    SimDisk,
     checks::{Outcome, ensure},
     machine::Machine,
     network::NetworkQuality,
     node::Node,
-    world::{Event, World},
+    world::{Work, World},
 };
 
 impl<M: Machine> World<M> {
@@ -19,9 +18,8 @@ impl<M: Machine> World<M> {
     pub(crate) fn heal(&mut self) -> Outcome {
         self.log_event(|| "everything is healed".to_owned());
         self.healed = true;
-        let disk_transfers = |replica: &Replica<SimDisk>| replica.status().disk_hand_overs;
         self.checks.counters.disk_hand_overs =
-            self.nodes.values().filter_map(|node| node.replica.as_ref()).map(disk_transfers).sum();
+            self.nodes.values().filter_map(Node::status).map(|status| status.disk_hand_overs).sum();
         self.drop_next_snapshot = self.rng.chance(500);
         self.network.heal();
         self.network.quality = NetworkQuality { drop_permille: 0, duplicate_permille: 0, delay_ms: 3 };
@@ -36,8 +34,7 @@ impl<M: Machine> World<M> {
             node.disk.repair();
             (node.paused_until, node.slow_until, node.armed_failpoint) = (now, now, None);
             node.offline_until = 0;
-            let generation = node.generation;
-            self.schedule(0, Event::Wake { node: id, generation });
+            self.schedule_work(0, id, Work::Wake);
             self.start(id)?;
             self.set_clock(id, 0)?;
         }
@@ -77,8 +74,7 @@ impl<M: Machine> World<M> {
 
     /// Returns the last index of the shortest log among the healthy members.
     pub(crate) fn shortest_log(&self) -> u64 {
-        let logs =
-            self.healthy_members().map(|node| node.replica.as_ref().map_or(0, |replica| replica.status().last_index));
+        let logs = self.healthy_members().map(|node| node.status().map_or(0, |status| status.last_index));
         logs.min().unwrap_or_default()
     }
 
@@ -123,8 +119,7 @@ impl<M: Machine> World<M> {
 
     pub(crate) fn why_no_progress(&self) -> String {
         let describe = |(id, node): (&NodeId, &Node<M>)| {
-            let status = node.replica.as_ref().map(Replica::<SimDisk>::status);
-            let Some(status) = status else { return format!("{id}: down") };
+            let Some(status) = node.status() else { return format!("{id}: down") };
             let (first, last) = (status.first_index, status.last_index);
             format!(
                 "{id}: {:?} in term {} of leader {}, log {first}..={last}, commit {}, applied {} ({} by the core){}, \

@@ -71,15 +71,13 @@ pub use counters::Counters;
 pub use gray_failures::GrayFailure;
 use lectern_raft::SimDisk;
 pub use machine::{ApplyResult, Ledger, LoggedCommand, Machine};
-pub use roster_ops::roster_op_kinds;
+pub use roster_ops::ROSTER_OP_KINDS;
 
 /// Options for a simulation run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Options {
     /// The length of the first (fault injection) phase, in ticks.
     pub ticks: u64,
-    /// The number of ticks within which the healed cluster must make progress.
-    pub heal_ticks: u64,
     /// If true, the report includes a human-readable event log.
     pub record_events: bool,
     /// If set, the run has only this fault. An even seed gives three voters, and an odd seed five.
@@ -90,17 +88,13 @@ pub struct Options {
 
 impl Default for Options {
     fn default() -> Self {
-        Self { ticks: 2_000, heal_ticks: 1_000, record_events: false, gray_failure: None, always_upgrades: false }
+        Self { ticks: 2_000, record_events: false, gray_failure: None, always_upgrades: false }
     }
 }
 
 /// The report of a successful run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Report {
-    /// The run's seed.
-    pub seed: u64,
-    /// The number of nodes.
-    pub nodes: u64,
     /// The index of the last applied entry.
     pub last_index: u64,
     /// A hash of all events, in order. Identical runs have the same fingerprint.

@@ -44,7 +44,8 @@ impl<M: Machine> World<M> {
             }
         }
         let Some((id, chosen)) = previews.iter().max_by_key(|(_, preview)| preview.last) else {
-            return self.start_all();
+            // No survivor can be recovered, so call off the scenario.
+            return self.ids().into_iter().try_for_each(|id| self.start(id));
         };
         let kept = self.checks.agrees_through(&self.nodes[id].disk.terms());
         ensure(kept >= chosen.commit.min(self.checks.last_index), || {
@@ -55,11 +56,6 @@ impl<M: Machine> World<M> {
             ensure(held <= kept, || format!("node {other} holds entry {held}, and node {id} only {kept}"))?;
         }
         self.recover_on(*id, chosen.applied, kept)
-    }
-
-    /// Restarts all nodes. Used to call off the scenario when no survivor can be recovered.
-    fn start_all(&mut self) -> Outcome {
-        self.ids().into_iter().try_for_each(|id| self.start(id))
     }
 
     fn recover_on(&mut self, id: NodeId, applied: u64, kept: u64) -> Outcome {

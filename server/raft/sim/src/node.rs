@@ -3,9 +3,8 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use lectern_raft::{
-    Applied, Batch, Committed, Config, Effect, Failpoint, Hello, Input, Mark, NodeId, OpenError, Origin, Persist,
-    Replica, Role, RoleChange, begin_run, bootstrap_log, bootstrap_state, membership::Roster, rng::Rng,
-    state_directory,
+    Applied, Batch, Committed, Config, Effect, Failpoint, Input, Mark, NodeId, OpenError, Origin, Persist, Replica,
+    Role, RoleChange, Status, begin_run, bootstrap_log, bootstrap_state, membership::Roster, rng::Rng, state_directory,
 };
 
 use crate::{
@@ -114,9 +113,7 @@ pub(crate) struct Node<M> {
 
 impl<M: Machine> Node<M> {
     /// Creates a node on an empty disk. `voters` lists the initial voters, or is empty for a node that joins later.
-    pub(crate) fn new(hello: Hello, voters: &[NodeId], synchronous: bool, adjust: impl FnOnce(&mut Config)) -> Self {
-        let mut config = Config::new(hello);
-        adjust(&mut config);
+    pub(crate) fn new(config: Config, voters: &[NodeId], synchronous: bool) -> Self {
         let disk = SimDisk::new();
         bootstrap_log(&disk, &config.hello, voters).expect("bootstrapping an empty disk succeeds");
         let state = State::new(bootstrap_state(&disk).expect("a simulated disk does not fail"));
@@ -214,13 +211,10 @@ impl<M: Machine> Node<M> {
 
     /// Replaces the disk with an empty one, bootstrapped in the same way as the original.
     pub(crate) fn wipe(&mut self, voters: &[NodeId]) {
-        let mut hello = self.config.hello.clone();
-        hello.incarnation.push_str(", replaced");
+        let mut config = self.config.clone();
+        config.hello.incarnation.push_str(", replaced");
         let voters = if self.joined { &[] } else { voters };
-        let mut fresh = Self::new(hello.clone(), voters, self.synchronous, |config| {
-            config.clone_from(&self.config);
-            config.hello = hello;
-        });
+        let mut fresh = Self::new(config, voters, self.synchronous);
         (fresh.generation, fresh.wiped, fresh.joined, fresh.offline_until) =
             (self.generation, true, self.joined, self.offline_until);
         (fresh.system_clock, fresh.skew) = (self.system_clock, self.skew);
@@ -247,6 +241,11 @@ impl<M: Machine> Node<M> {
 
     pub(crate) fn is_up(&self) -> bool {
         self.replica.is_some()
+    }
+
+    /// Returns the replica's status, unless the node is down.
+    pub(crate) fn status(&self) -> Option<Status> {
+        self.replica.as_ref().map(Replica::status)
     }
 
     /// Returns true if the node is the leader in `term`. A crashed node is never a leader.

@@ -3,7 +3,7 @@
 //! Each seed picks its own cluster size, settings, client load, kinds of faults and fault rates. This gives more varied
 //! runs than one fixed mix would (swarm testing: Groce and others, ISSTA 2012).
 
-use lectern_raft::{Config, NodeId, membership, rng::Rng};
+use lectern_raft::{Config, Hello, NodeId, membership, rng::Rng};
 
 /// Before the faults are healed, one node is paused for this long, so that it needs a snapshot to catch up.
 const OUTAGE_MS: u64 = 4_000;
@@ -112,7 +112,8 @@ pub(crate) struct Plan {
     pub(crate) leave_out_permille: u64,
     /// The plan for membership changes, if this run has any.
     pub(crate) churn: Option<Churn>,
-    settings: Settings,
+    /// The settings that all nodes share.
+    config: Config,
 }
 
 /// The parameters for a run's membership changes.
@@ -126,19 +127,6 @@ pub(crate) struct Churn {
     pub(crate) max_nodes: usize,
     /// The replicas' membership settings, with timeouts shortened from minutes or hours to seconds.
     pub(crate) settings: membership::Settings,
-}
-
-#[derive(Clone, Debug)]
-struct Settings {
-    keep_entries: u64,
-    keep_ms: u64,
-    cap_bytes: u64,
-    cache_bytes: u64,
-    max_message_bytes: u64,
-    max_in_flight_messages: usize,
-    max_apply_bytes: u64,
-    max_unapplied_bytes: u64,
-    max_pending_proposals: usize,
 }
 
 impl Plan {
@@ -160,7 +148,7 @@ impl Plan {
             outage_ms: (nodes > 2 && rng.chance(600)).then_some(OUTAGE_MS),
             leave_out_permille: if nodes > 2 { 250 } else { 0 },
             churn: rng.chance(CHURN_PERMILLE).then(|| Churn::draw(rng, nodes)),
-            settings: Settings::draw(rng),
+            config: draw_config(rng),
         }
     }
 
@@ -169,26 +157,10 @@ impl Plan {
         (draw_weighted(rng, &self.faults), 20 + rng.below(2 * self.gap_ms))
     }
 
-    /// Applies this run's settings to a node's configuration.
-    pub(crate) fn configure(&self, config: &mut Config) {
-        let settings = &self.settings;
-        config.keep_entries = settings.keep_entries;
-        config.keep_ms = settings.keep_ms;
-        config.cap_bytes = settings.cap_bytes;
-        config.cache_bytes = settings.cache_bytes;
-        config.max_message_bytes = settings.max_message_bytes;
-        config.max_in_flight_messages = settings.max_in_flight_messages;
-        config.max_apply_bytes = settings.max_apply_bytes;
-        config.max_unapplied_bytes = settings.max_unapplied_bytes;
-        config.max_pending_proposals = settings.max_pending_proposals;
-        config.snapshot_stall_ms = 1_000;
-        config.snapshot_timeout_ms = 2_000;
-        config.snapshot_retry_ms = 100;
-        config.max_disk_delay_ms = 500;
-        config.transfer_cooldown_ms = 3_000;
-        if let Some(churn) = &self.churn {
-            config.membership = churn.settings.clone();
-        }
+    /// Returns a node's configuration in this run.
+    pub(crate) fn config_for(&self, hello: Hello) -> Config {
+        let membership = self.churn.as_ref().map_or_default(|churn| churn.settings.clone());
+        Config { node: hello.node, hello, membership, ..self.config.clone() }
     }
 
     /// Returns a one-line summary of the plan.
@@ -289,20 +261,25 @@ fn draw_faults(rng: &mut Rng, nodes: NodeId) -> Vec<(FaultKind, u64)> {
     chosen
 }
 
-impl Settings {
-    fn draw(rng: &mut Rng) -> Self {
-        let by_age = rng.chance(300);
-        Self {
-            keep_entries: if by_age { u64::MAX } else { 5 + rng.below(100) },
-            keep_ms: if by_age { 2_000 + rng.below(4_000) } else { u64::MAX },
-            cap_bytes: if rng.chance(300) { 20_000 } else { u64::MAX },
-            cache_bytes: if rng.chance(500) { 0 } else { 1 << 20 },
-            max_message_bytes: *rng.pick(&[256, 2_048, 1 << 20]).expect("the list is not empty"),
-            max_in_flight_messages: *rng.pick(&[4, 16, 256]).expect("the list is not empty"),
-            max_apply_bytes: *rng.pick(&[512, 4_096, 1 << 20]).expect("the list is not empty"),
-            max_unapplied_bytes: *rng.pick(&[2_048, 32_768, 1 << 20]).expect("the list is not empty"),
-            max_pending_proposals: *rng.pick(&[4, 64, 1_024]).expect("the list is not empty"),
-        }
+fn draw_config(rng: &mut Rng) -> Config {
+    let nobody = Hello { cluster_id: String::new(), epoch: 0, node: 0, incarnation: String::new() };
+    let by_age = rng.chance(300);
+    Config {
+        keep_entries: if by_age { u64::MAX } else { 5 + rng.below(100) },
+        keep_ms: if by_age { 2_000 + rng.below(4_000) } else { u64::MAX },
+        cap_bytes: if rng.chance(300) { 20_000 } else { u64::MAX },
+        cache_bytes: if rng.chance(500) { 0 } else { 1 << 20 },
+        max_message_bytes: *rng.pick(&[256, 2_048, 1 << 20]).expect("the list is not empty"),
+        max_in_flight_messages: *rng.pick(&[4, 16, 256]).expect("the list is not empty"),
+        max_apply_bytes: *rng.pick(&[512, 4_096, 1 << 20]).expect("the list is not empty"),
+        max_unapplied_bytes: *rng.pick(&[2_048, 32_768, 1 << 20]).expect("the list is not empty"),
+        max_pending_proposals: *rng.pick(&[4, 64, 1_024]).expect("the list is not empty"),
+        snapshot_stall_ms: 1_000,
+        snapshot_timeout_ms: 2_000,
+        snapshot_retry_ms: 100,
+        max_disk_delay_ms: 500,
+        transfer_cooldown_ms: 3_000,
+        ..Config::new(nobody)
     }
 }
 

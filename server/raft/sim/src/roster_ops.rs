@@ -111,22 +111,18 @@ impl RosterOp {
 
     const fn kind(self) -> &'static str {
         match self {
-            Self::Enrol { .. } => KINDS[0],
-            Self::Describe { .. } => KINDS[1],
-            Self::Drain { .. } => KINDS[2],
-            Self::Restore { .. } => KINDS[3],
-            Self::Remove { .. } => KINDS[4],
+            Self::Enrol { .. } => ROSTER_OP_KINDS[0],
+            Self::Describe { .. } => ROSTER_OP_KINDS[1],
+            Self::Drain { .. } => ROSTER_OP_KINDS[2],
+            Self::Restore { .. } => ROSTER_OP_KINDS[3],
+            Self::Remove { .. } => ROSTER_OP_KINDS[4],
         }
     }
 }
 
-const KINDS: [&str; 5] = ["enrol a node", "describe a node", "drain a node", "restore a node", "remove a node"];
-
-/// Returns the names of all roster operations. A test suite must exercise each one at least once.
-#[must_use]
-pub fn roster_op_kinds() -> Vec<&'static str> {
-    KINDS.to_vec()
-}
+/// The names of all roster operations. A test suite must exercise each one at least once.
+pub const ROSTER_OP_KINDS: [&str; 5] =
+    ["enrol a node", "describe a node", "drain a node", "restore a node", "remove a node"];
 
 #[cfg(test)]
 mod tests {

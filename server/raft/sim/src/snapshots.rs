@@ -6,7 +6,7 @@ use crate::{
     checks::{Outcome, ensure},
     machine::{Machine, State},
     node::Install,
-    world::{Event, World},
+    world::{Event, Work, World},
 };
 
 impl<M: Machine> World<M> {
@@ -82,8 +82,7 @@ impl<M: Machine> World<M> {
         if node.synchronous {
             feedback.extend(self.finish_install(id)?);
         } else {
-            let generation = node.generation;
-            self.schedule(delay, Event::Install { node: id, generation });
+            self.schedule_work(delay, id, Work::Install);
         }
         Ok(())
     }

@@ -13,7 +13,7 @@ use crate::{
     faults::Fault,
     machine::{Machine, State},
     node::Install,
-    world::{Event, World},
+    world::{Event, Work, World},
 };
 
 /// The failpoints that a conversion passes.
@@ -139,8 +139,7 @@ impl<M: Machine> World<M> {
         state.chain = *blake3::hash(format!("{:?} {mark:?}", state.chain).as_bytes()).as_bytes();
         let max_delay_ms = if self.rng.chance(200) { 3_000 } else { 200 };
         let delay = self.rng.below(max_delay_ms);
-        let generation = self.nodes[&id].generation;
-        self.schedule(delay, Event::Converted { node: id, generation, state: Box::new(state) });
+        self.schedule_work(delay, id, Work::Converted(Box::new(state)));
         Ok(())
     }
 
@@ -161,8 +160,7 @@ impl<M: Machine> World<M> {
         self.checks.counters.conversions_abandoned += u64::from(replaces_conversion);
 
         let delay = 5 + self.rng.below(60);
-        let generation = self.nodes[&id].generation;
-        self.schedule(delay, Event::Switch { node: id, generation, install });
+        self.schedule_work(delay, id, Work::Switch(install));
     }
 
     /// Checks a node that has applied a settlement. It must be the format's only one, and a majority must hold it.

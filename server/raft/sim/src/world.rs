@@ -11,7 +11,6 @@ use lectern_raft::{Hello, Input, NodeId, OpenError, rng::Rng};
 use crate::{
     Options, Report,
     checks::{Checks, Halt, Outcome, Violation, ensure},
-    churn::Newcomers,
     clients::Clients,
     faults::Fault,
     machine::{Machine, State},
@@ -40,6 +39,8 @@ const MIN_FAULTS: u64 = 3;
 const PHASE_EXTENSION_MS: u64 = 2_000;
 /// A run that still has too few steps after this much extra time fails, instead of never ending.
 const MAX_PHASE_EXTENSION_MS: u64 = 600_000;
+/// The number of ticks within which the healed cluster must make progress.
+const HEAL_TICKS: u64 = 1_000;
 /// The healing timeout is multiplied by this factor in runs with membership changes.
 const CHURN_TIMEOUT_FACTOR: u64 = 2;
 /// The maximum number of times that the healing timeout is renewed. It is only renewed if the shortest log has grown.
@@ -65,32 +66,11 @@ pub(crate) enum Event<M> {
         generation: u64,
         input: Input,
     },
-    Wake {
+    /// Work of a node's driver, which is dropped if the node has crashed since the event was scheduled.
+    Work {
         node: NodeId,
         generation: u64,
-    },
-    Written {
-        node: NodeId,
-        generation: u64,
-        number: u64,
-        sync: bool,
-    },
-    Apply {
-        node: NodeId,
-        generation: u64,
-    },
-    Fetch {
-        node: NodeId,
-        generation: u64,
-        fetch: u64,
-        low: u64,
-        high: u64,
-    },
-    MakeSnapshot {
-        node: NodeId,
-        generation: u64,
-        to: NodeId,
-        at_least: u64,
+        work: Work<M>,
     },
     Stream {
         from: NodeId,
@@ -99,20 +79,6 @@ pub(crate) enum Event<M> {
         id: String,
         bytes: Vec<u8>,
         state: Box<State<M>>,
-    },
-    Install {
-        node: NodeId,
-        generation: u64,
-    },
-    Converted {
-        node: NodeId,
-        generation: u64,
-        state: Box<State<M>>,
-    },
-    Switch {
-        node: NodeId,
-        generation: u64,
-        install: Install,
     },
     Upgrade(UpgradeStep),
     Client,
@@ -125,6 +91,18 @@ pub(crate) enum Event<M> {
         node: NodeId,
         disk: u64,
     },
+}
+
+/// What a node's driver does after a delay.
+pub(crate) enum Work<M> {
+    Wake,
+    Written { number: u64, sync: bool },
+    Apply,
+    Fetch { fetch: u64, low: u64, high: u64 },
+    MakeSnapshot { to: NodeId, at_least: u64 },
+    Install,
+    Converted(Box<State<M>>),
+    Switch(Install),
 }
 
 /// A simulated cluster with its network, clients and event queue.
@@ -142,7 +120,8 @@ pub(crate) struct World<M> {
     pub(crate) met: BTreeSet<(NodeId, NodeId)>,
     pub(crate) clients: Clients,
     pub(crate) checks: Checks,
-    pub(crate) newcomers: Newcomers,
+    /// The number of disks that have asked to join.
+    pub(crate) joiner_disks: u64,
     pub(crate) upgrades: Upgrades,
     /// The cluster's epoch. Incremented when the cluster is recovered from a lost majority.
     pub(crate) epoch: u64,
@@ -175,7 +154,7 @@ impl<M: Machine> World<M> {
             let synchronous = rng.chance(plan.synchronous_permille);
             let incarnation = format!("disk {id}");
             let hello = Hello { cluster_id: CLUSTER.to_owned(), epoch: FIRST_EPOCH, node: *id, incarnation };
-            let mut node = Node::new(hello, &ids, synchronous, |config| plan.configure(config));
+            let mut node = Node::new(plan.config_for(hello), &ids, synchronous);
             node.skew = i64::try_from(rng.below(plan.skew_ms + 1)).unwrap_or(0);
             node.system_clock = node.skew;
             nodes.insert(*id, node);
@@ -203,7 +182,7 @@ impl<M: Machine> World<M> {
             met: BTreeSet::new(),
             clients: Clients::default(),
             checks,
-            newcomers: Newcomers::default(),
+            joiner_disks: 0,
             upgrades: Upgrades::default(),
             epoch: FIRST_EPOCH,
             all_met: false,
@@ -223,8 +202,6 @@ impl<M: Machine> World<M> {
         let message = match outcome {
             Ok(Ok(())) => {
                 return Ok(Report {
-                    seed: self.seed,
-                    nodes: self.plan.nodes,
                     last_index: self.checks.last_index,
                     fingerprint: self.fingerprint,
                     counters: self.checks.counters,
@@ -271,7 +248,7 @@ impl<M: Machine> World<M> {
         self.heal()?;
         // Membership changes need extra time. Nodes must be detected as offline or healthy, and admitted one at a time.
         let timeout = if self.plan.churn.is_some() { CHURN_TIMEOUT_FACTOR } else { 1 };
-        let timeout = self.options.heal_ticks * tick * timeout;
+        let timeout = HEAL_TICKS * tick * timeout;
         // A slow disk may take a long time to work through the entries that piled up while there was no majority. Keep
         // waiting as long as the shortest log grows.
         let mut last_shortest_log = None;
@@ -315,6 +292,11 @@ impl<M: Machine> World<M> {
     pub(crate) fn schedule(&mut self, after: u64, event: Event<M>) {
         self.event_sequence += 1;
         self.events.insert((self.now + after, self.event_sequence), event);
+    }
+
+    /// Schedules work for a node's current generation.
+    pub(crate) fn schedule_work(&mut self, after: u64, node: NodeId, work: Work<M>) {
+        self.schedule(after, Event::Work { node, generation: self.nodes[&node].generation, work });
     }
 
     /// Schedules the arrival of something that one node sends to another.
@@ -397,34 +379,13 @@ impl<M: Machine> World<M> {
             Event::InputForGeneration { node, generation, input } if self.alive(node, generation) => {
                 self.feed(node, input)
             }
-            Event::Wake { node, generation } if self.alive(node, generation) => self.wake(node),
-            Event::Written { node, generation, number, sync } if self.alive(node, generation) => {
-                self.finish_write(node, number, sync)
-            }
-            Event::Apply { node, generation } if self.alive(node, generation) => self.apply_next_batch(node),
-            Event::Fetch { node, generation, fetch, low, high } if self.alive(node, generation) => {
-                self.fetch(node, fetch, low, high)
-            }
-            Event::MakeSnapshot { node, generation, to, at_least } if self.alive(node, generation) => {
-                self.make_snapshot(node, to, at_least)
-            }
+            Event::Work { node, generation, work } if self.alive(node, generation) => self.do_work(node, work),
             Event::Stream { from, generation, to, id, bytes, state } => {
                 let staged =
                     self.nodes[&to].is_up() && self.nodes[&to].config.format == state.applied.origin.mark.format;
                 let input = Input::SnapshotSent { to, id, ok: staged };
                 self.schedule(1, Event::InputForGeneration { node: from, generation, input });
                 if staged { self.stage_snapshot(from, to, bytes, *state) } else { Ok(()) }
-            }
-            Event::Install { node, generation } if self.alive(node, generation) => {
-                let installed = self.finish_install(node)?;
-                self.feed_all(node, installed)
-            }
-            Event::Converted { node, generation, state } if self.alive(node, generation) => {
-                self.finish_conversion(node, *state)
-            }
-            Event::Switch { node, generation, install } if self.alive(node, generation) => {
-                let switched = self.switch_to(node, install)?;
-                self.feed_all(node, switched)
             }
             Event::Upgrade(step) => {
                 self.upgrade(step);
@@ -436,6 +397,19 @@ impl<M: Machine> World<M> {
             Event::MemberChange(change) => self.change_members(change),
             Event::StartJoiner { node, disk } => self.start_joiner(node, disk),
             _ => Ok(()),
+        }
+    }
+
+    fn do_work(&mut self, node: NodeId, work: Work<M>) -> Outcome {
+        match work {
+            Work::Wake => self.wake(node),
+            Work::Written { number, sync } => self.finish_write(node, number, sync),
+            Work::Apply => self.apply_next_batch(node),
+            Work::Fetch { fetch, low, high } => self.fetch(node, fetch, low, high),
+            Work::MakeSnapshot { to, at_least } => self.make_snapshot(node, to, at_least),
+            Work::Install => self.finish_install(node).and_then(|inputs| self.feed_all(node, inputs)),
+            Work::Converted(state) => self.finish_conversion(node, *state),
+            Work::Switch(install) => self.switch_to(node, install).and_then(|inputs| self.feed_all(node, inputs)),
         }
     }
 
@@ -483,10 +457,9 @@ impl<M: Machine> World<M> {
             return self.step(id);
         }
         node.wake_scheduled = true;
-        let generation = node.generation;
         // An indefinite pause has no wake-up time. The node is woken when the simulator ends the pause.
         if let Some(at) = now.checked_add(delay) {
-            self.schedule(at - now, Event::Wake { node: id, generation });
+            self.schedule_work(at - now, id, Work::Wake);
         }
         Ok(())
     }
@@ -496,8 +469,8 @@ impl<M: Machine> World<M> {
         let node = self.node(id);
         if node.paused_until > now {
             if node.paused_until < u64::MAX {
-                let (delay, generation) = (node.paused_until - now, node.generation);
-                self.schedule(delay, Event::Wake { node: id, generation });
+                let delay = node.paused_until - now;
+                self.schedule_work(delay, id, Work::Wake);
             }
             return Ok(());
         }
