@@ -376,6 +376,12 @@ mod tests {
         message
     }
 
+    fn heartbeat(commit: u64) -> Input {
+        let mut message = Message { from: 2, to: 1, term: 2, commit, ..Message::default() };
+        message.set_msg_type(MessageType::MsgHeartbeat);
+        Input::Message { from: 2, bytes: codec::encode(&message) }
+    }
+
     #[test]
     fn append_with_wrong_index_is_fixed_or_dropped() {
         let leader = node(&[1]);
@@ -444,15 +450,12 @@ mod tests {
     /// leader send even more entries.
     #[test]
     fn heartbeat_responses_are_suppressed_while_writes_are_backlogged() {
-        let mut heartbeat = Message { from: 2, to: 1, term: 2, ..Message::default() };
-        heartbeat.set_msg_type(MessageType::MsgHeartbeat);
-        let heartbeat = codec::encode(&heartbeat);
         let answers = |replica: &mut Replica<SimDisk>| {
-            let effects = replica.step([Input::Message { from: 2, bytes: heartbeat.clone() }], 0);
+            let effects = replica.step([heartbeat(0)], 0);
             effects.iter().any(|effect| matches!(effect, Effect::Send { urgent: true, .. }))
         };
         let mut replica = node(&[]);
-        step_and_persist(&mut replica, Input::Message { from: 2, bytes: heartbeat.clone() });
+        step_and_persist(&mut replica, heartbeat(0));
         assert!(answers(&mut replica), "its term is durable");
 
         let larger_than_the_cache = vec![7; usize::try_from(replica.config.cache_bytes).unwrap() + 1];
@@ -473,21 +476,17 @@ mod tests {
     /// A commit index beyond the end of the log means that the node lost entries. Such a node must not be restarted.
     #[test]
     fn node_stops_after_losing_acknowledged_entries() {
-        let mut heartbeat = Message { from: 2, to: 1, term: 2, commit: 9, ..Message::default() };
-        heartbeat.set_msg_type(MessageType::MsgHeartbeat);
         let mut replica = node(&[]);
-        let effects = replica.step([Input::Message { from: 2, bytes: codec::encode(&heartbeat) }], 0);
+        let effects = replica.step([heartbeat(9)], 0);
         assert!(matches!(effects[..], [Effect::Stop(_)]) && replica.has_diverged());
     }
 
     #[test]
     fn silent_ticks_end_before_the_election() {
-        let mut heartbeat = Message { from: 2, to: 1, term: 2, ..Message::default() };
-        heartbeat.set_msg_type(MessageType::MsgHeartbeat);
         let mut replica = node(&[]);
         assert_eq!(replica.silent_ticks(), 0, "it has no leader");
 
-        step_and_persist(&mut replica, Input::Message { from: 2, bytes: codec::encode(&heartbeat) });
+        step_and_persist(&mut replica, heartbeat(0));
         let timeout = replica.raw.raft.randomized_election_timeout();
         let silent_ticks = [0, timeout - 2, timeout - 1].map(|elapsed| {
             replica.raw.raft.election_elapsed = elapsed;

@@ -401,9 +401,7 @@ mod tests {
         snapshots.set_now(100);
         assert_eq!(snapshots.expire().unused, vec!["s9"]);
 
-        let mut snapshots = making();
-        snapshots.on_created(3, Ok(meta(9))).unwrap();
-        snapshots.request(3, 5).unwrap();
+        let mut snapshots = sending();
         assert!(snapshots.sent(3, "s9", true));
         snapshots.set_now(100);
         assert_eq!(snapshots.expire(), Overdue { lost: vec![3], unused: vec![] });

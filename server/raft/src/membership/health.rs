@@ -174,12 +174,20 @@ mod tests {
         health: HealthTracker,
         now: u64,
         commit: u64,
+        /// The number of entries after the commit index.
+        uncommitted: u64,
         others: BTreeMap<NodeId, u64>,
     }
 
     impl Leader {
         fn new() -> Self {
-            Self { health: HealthTracker::default(), now: 0, commit: 0, others: [(2, 0), (3, 0)].into() }
+            Self {
+                health: HealthTracker::default(),
+                now: 0,
+                commit: 0,
+                uncommitted: 0,
+                others: [(2, 0), (3, 0)].into(),
+            }
         }
 
         /// Runs `count` ticks of 20 ms. On each tick, the `heard` nodes respond and are fully caught up.
@@ -201,7 +209,7 @@ mod tests {
                 others: &self.others,
                 leader: 1,
                 commit: self.commit,
-                last_index: self.commit,
+                last_index: self.commit + self.uncommitted,
                 silence_ms: SILENCE,
                 lag_ms: LAG,
             });
@@ -291,24 +299,15 @@ mod tests {
     /// A follower with a hung disk, or behind a link that drops large packets, still answers heartbeats.
     #[test]
     fn peer_without_progress_counts_as_silent() {
-        let mut health = HealthTracker::default();
-        let others = BTreeMap::from([(2, 3), (3, 3)]);
+        let mut leader = Leader { commit: 3, uncommitted: 6, others: [(2, 3), (3, 3)].into(), ..Leader::new() };
         for now in (0..LAG * (STALL_FACTOR + 1)).step_by(20) {
-            health.record_message(2, now);
-            health.record_message(3, now);
-            health.record_progress(3, now);
-            health.tick(&TickSample {
-                now,
-                voters: [&[1, 2, 3], &[]],
-                others: &others,
-                leader: 1,
-                commit: 3,
-                last_index: 9,
-                silence_ms: SILENCE,
-                lag_ms: LAG,
-            });
+            leader.now = now;
+            leader.health.record_message(2, now);
+            leader.health.record_message(3, now);
+            leader.health.record_progress(3, now);
+            leader.tick();
         }
-        assert_eq!(health.peer_health(2), (Some(0), None));
-        assert_eq!(health.peer_health(3).0, None, "it receives a snapshot");
+        assert_eq!(leader.health.peer_health(2), (Some(0), None));
+        assert_eq!(leader.health.peer_health(3).0, None, "it receives a snapshot");
     }
 }

@@ -168,13 +168,12 @@ mod tests {
     use super::*;
     use crate::{Config, Hello, Input, OpenError, SimDisk, bootstrap_log, bootstrap_state, membership::Settings};
 
-    fn open(adjust: impl FnOnce(&mut Config)) -> Result<(Replica<SimDisk>, Vec<Effect>), OpenError> {
+    fn open(membership: Settings) -> Result<(Replica<SimDisk>, Vec<Effect>), OpenError> {
         let hello = Hello { cluster_id: "c".into(), epoch: 1, node: 1, incarnation: "i".into() };
         let disk = SimDisk::new();
         bootstrap_log(&disk, &hello, &[1])?;
         let applied = bootstrap_state(&disk)?;
-        let mut config = Config::new(hello);
-        adjust(&mut config);
+        let config = Config { membership, ..Config::new(hello) };
         Replica::open(config, disk, applied, 1, &slog::Logger::root(slog::Discard, slog::o!()), 0)
     }
 
@@ -203,7 +202,7 @@ mod tests {
 
     #[test]
     fn makes_no_changes_without_roster() {
-        let (mut replica, effects) = open(|_| {}).unwrap();
+        let (mut replica, effects) = open(Settings::default()).unwrap();
         settle(&mut replica, effects);
         assert!(replica.status().ready && replica.observations().busy);
         replica.step([Input::Roster(roster())], 0);
@@ -213,7 +212,7 @@ mod tests {
     /// Covers trap 4 in `tests/README.md`.
     #[test]
     fn refused_change_is_reported_and_retried() {
-        let (mut replica, effects) = open(|_| {}).unwrap();
+        let (mut replica, effects) = open(Settings::default()).unwrap();
         settle(&mut replica, effects);
         replica.step([Input::Roster(roster())], 0);
         let (index, term) = (replica.raw.raft.raft_log.last_index() + 1, replica.raw.raft.term);
@@ -234,7 +233,7 @@ mod tests {
     #[test]
     fn open_rejects_invalid_settings() {
         let settings = Settings { target_voters: 2, ..Settings::default() };
-        let refused = open(|config| config.membership = settings).map(|_| ()).unwrap_err();
+        let refused = open(settings).map(|_| ()).unwrap_err();
         assert!(matches!(refused, OpenError::Config(why) if why.contains("target_voters is 2")));
     }
 }

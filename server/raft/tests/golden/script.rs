@@ -236,20 +236,19 @@ impl Runner for Script {
 
 fn bootstrap_cluster(cluster: &mut Cluster, count: NodeId, command: &Command) -> Outcome {
     let ids: Vec<NodeId> = (1..=count).collect();
-    let keep: Option<u64> = named_arg(command, "keep").map(str::parse).transpose()?;
-    let keep_ms: Option<u64> = named_arg(command, "keep_ms").map(str::parse).transpose()?;
-    let cap: Option<u64> = named_arg(command, "cap").map(str::parse).transpose()?;
-    let entry: Option<u64> = named_arg(command, "entry").map(str::parse).transpose()?;
-    let cache: Option<u64> = named_arg(command, "cache").map(str::parse).transpose()?;
-    let message: Option<u64> = named_arg(command, "message").map(str::parse).transpose()?;
-    let in_flight: Option<u64> = named_arg(command, "in_flight").map(str::parse).transpose()?;
+    let number = |name: &str| named_arg(command, name).map(str::parse::<u64>).transpose();
+    let keep = number("keep")?;
+    let keep_ms = number("keep_ms")?;
+    let entry = number("entry")?;
+    let cache = number("cache")?;
+    let message = number("message")?;
+    let in_flight = number("in_flight")?;
     let announces_commits = named_arg(command, "commits") != Some("later");
     cluster.short_timeouts = named_arg(command, "hurried").is_some();
     for id in &ids {
         cluster.add(*id, &ids, |config| {
             config.keep_entries = keep.unwrap_or(config.keep_entries);
             config.keep_ms = keep_ms.unwrap_or(config.keep_ms);
-            config.cap_bytes = cap.unwrap_or(config.cap_bytes);
             config.cache_bytes = cache.unwrap_or(config.cache_bytes);
             config.max_message_bytes = message.unwrap_or(config.max_message_bytes);
             config.max_in_flight_bytes = in_flight.unwrap_or(config.max_in_flight_bytes);
@@ -284,10 +283,7 @@ fn campaign(cluster: &mut Cluster, id: NodeId) {
 }
 
 fn tick(cluster: &mut Cluster, ids: &[&str], count: u64) -> Outcome {
-    let mut chosen = Vec::new();
-    for id in ids {
-        chosen.push(parse_node_id(id)?);
-    }
+    let mut chosen = ids.iter().copied().map(parse_node_id).collect::<Result<Vec<_>, _>>()?;
     if chosen.is_empty() {
         chosen = cluster.nodes.keys().copied().collect();
     }

@@ -8,15 +8,10 @@
 //! - `new`: the node has been healthy for only 5 s.
 //! - `drained`, `leave`: an operator has asked to drain or remove the node.
 
-use lectern_raft::membership::{DesiredState, MemberRole, NodeObservation, Observations, Settings};
+use lectern_raft::membership::{DesiredState, MemberRole, NodeObservation, Observations};
 
 /// The current time in every test cluster, in milliseconds.
 pub const NOW: u64 = 1_000_000_000;
-
-/// Returns the default settings, so that the tests use the same durations as production.
-pub fn settings() -> Settings {
-    Settings::default()
-}
 
 /// Parses a line of cluster notation into the leader's observations.
 pub fn parse_cluster(line: &str) -> Observations {

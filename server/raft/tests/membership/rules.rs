@@ -2,7 +2,7 @@
 
 use lectern_raft::membership::{Observations, Request, Settings, answer, decide, forecast};
 
-use super::notation::{NOW, parse_cluster, settings};
+use super::notation::{NOW, parse_cluster};
 
 const NO_CHANGE: &str = "";
 
@@ -13,7 +13,7 @@ fn decision_text(observed: &Observations, settings: &Settings) -> String {
 /// Asserts the leader's decision for each row of (rule name, cluster notation, expected change).
 fn assert_decisions(rows: &[(&str, &str, &str)]) {
     for (rule, line, expected) in rows {
-        assert_eq!(&decision_text(&parse_cluster(line), &settings()), expected, "{rule}: {line}");
+        assert_eq!(&decision_text(&parse_cluster(line), &Settings::default()), expected, "{rule}: {line}");
     }
 }
 
@@ -48,7 +48,7 @@ fn ready_learners_are_promoted_in_pairs() {
             "nodes 4 and 5 become voters",
         ),
     ]);
-    let three = Settings { target_voters: 3, ..settings() };
+    let three = Settings { target_voters: 3, ..Settings::default() };
     assert_eq!(
         decision_text(&parse_cluster("v1* v2 v3 l4 l5"), &three),
         NO_CHANGE,
@@ -63,7 +63,7 @@ fn degraded_voter_is_reported_but_not_replaced() {
         ("one second before", "v1* v2 v3:off299 l4", NO_CHANGE),
         ("behind is not offline", "v1* v2 v3:behind l4", NO_CHANGE),
     ]);
-    let forecast = forecast(&parse_cluster("v1* v2 v3:off72 l4"), &settings(), NOW);
+    let forecast = forecast(&parse_cluster("v1* v2 v3:off72 l4"), &Settings::default(), NOW);
     assert_eq!(forecast.nodes[&3], "offline 1:12; becomes a learner in 3:48; node 4 votes in its place");
 }
 
@@ -201,9 +201,9 @@ fn no_change_is_made_unless_leader_is_stable_and_idle() {
     let line = "v1* v2 v3:off300 l4";
     let assert_blocked = |guard: &str, change: &dyn Fn(&mut Observations)| {
         let mut observed = parse_cluster(line);
-        assert_ne!(decision_text(&observed, &settings()), NO_CHANGE);
+        assert_ne!(decision_text(&observed, &Settings::default()), NO_CHANGE);
         change(&mut observed);
-        assert_eq!(decision_text(&observed, &settings()), NO_CHANGE, "{guard}");
+        assert_eq!(decision_text(&observed, &Settings::default()), NO_CHANGE, "{guard}");
     };
     assert_blocked("not before it has committed in its own term", &|observed| observed.ready = false);
     assert_blocked("not while the configuration is joint", &|observed| observed.joint = true);
@@ -216,7 +216,7 @@ fn no_change_is_made_unless_leader_is_stable_and_idle() {
 }
 
 fn answer_text(line: &str, request: Request) -> String {
-    let answer = answer(&parse_cluster(line), &settings(), NOW, request);
+    let answer = answer(&parse_cluster(line), &Settings::default(), NOW, request);
     format!("{}: {}", if answer.granted { "yes" } else { "no" }, answer.text)
 }
 
@@ -225,9 +225,9 @@ fn answer_is_provisional_until_health_is_known() {
     use Request::{Drain, Join, Remove, Restore, Transfer};
     let provisional = |contact_since, request| {
         let observed = Observations { contact_since, ..parse_cluster("v1* v2:off60 v3:off60 l4:drained") };
-        answer(&observed, &settings(), NOW, request).provisional
+        answer(&observed, &Settings::default(), NOW, request).provisional
     };
-    let lag = settings().lag_ms;
+    let lag = Settings::default().lag_ms;
     for request in [Remove(3), Drain(2), Transfer(2)] {
         assert!(provisional(None, request) && provisional(Some(NOW - lag), request), "{request:?}");
         assert!(!provisional(Some(NOW - lag - 1), request), "{request:?}: node health is known by now");
@@ -241,7 +241,7 @@ fn answer_is_provisional_until_health_is_known() {
 #[test]
 fn refusal_is_provisional_while_a_voter_may_catch_up() {
     use Request::{Drain, Transfer};
-    let provisional = |line, request| answer(&parse_cluster(line), &settings(), NOW, request).provisional;
+    let provisional = |line, request| answer(&parse_cluster(line), &Settings::default(), NOW, request).provisional;
 
     for line in ["v1* v2:behind v3:off60", "v1* v2:off1 v3:off60"] {
         assert!(provisional(line, Transfer(2)) && provisional(line, Drain(1)), "{line}");
@@ -368,7 +368,7 @@ fn forecast_describes_next_step_for_each_node() {
         ("v1* v2 v3", 2, ""),
     ];
     for (line, node, expected) in rows {
-        let forecast = forecast(&parse_cluster(line), &settings(), NOW);
+        let forecast = forecast(&parse_cluster(line), &Settings::default(), NOW);
         let text = forecast.nodes.get(&node).map_or("", String::as_str);
         assert_eq!(text, expected, "node {node} in {line}");
     }
