@@ -167,9 +167,7 @@ async fn sign_in_skips_dead_node() {
 #[tokio::test(flavor = "multi_thread")]
 async fn error_for_unknown_outcome_includes_idempotency_key() {
     let cluster = Cluster::start(1);
-    cluster.fail::<v1::RevokeTokenRequest>(std::iter::repeat_n(Fault::LoseReply, 1000));
-    let error =
-        Client::connect(cluster.short_deadline_options(&[0])).unwrap().call_with_key("k1", revoke()).await.unwrap_err();
+    let error = cluster.lose_replies::<v1::RevokeTokenRequest>().call_with_key("k1", revoke()).await.unwrap_err();
     assert!(matches!(&error, ClientError::OutcomeUnknown { key: Some(key), .. } if key == "k1"), "{error:?}");
     assert_eq!(error.exit_code(), 6);
     assert_eq!(cluster.applied_count::<v1::RevokeTokenRequest>(), 1);
@@ -243,10 +241,8 @@ fn start_fake_server(response: &'static [u8]) -> String {
 async fn non_lectern_server_is_reported_as_unreachable() {
     let web = start_fake_server(b"HTTP/1.1 400 Bad Request\r\n\r\n");
     let silent_service = {
-        let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
-        listener.set_nonblocking(true).unwrap();
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap().to_string();
-        let listener = tokio::net::TcpListener::from_std(listener).unwrap();
         let incoming = tokio_stream::wrappers::TcpListenerStream::new(listener);
         tokio::spawn(
             tonic::transport::Server::builder()

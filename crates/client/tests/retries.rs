@@ -47,16 +47,10 @@ impl Fixture {
     }
 }
 
-/// Drops the replies to all calls of method `Q` until the cluster is healed.
-fn lose_replies<Q: lectern_client::Call>(cluster: &Cluster) {
-    cluster.fail::<Q>(std::iter::repeat_n(Fault::LoseReply, 1000));
-}
-
 #[tokio::test(flavor = "multi_thread")]
 async fn rerun_does_not_duplicate_announcement() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
-    lose_replies::<v1::CreateAnnouncementRequest>(&cluster);
-    let short_deadline_client = Client::connect(cluster.short_deadline_options(&[0])).unwrap();
+    let short_deadline_client = cluster.lose_replies::<v1::CreateAnnouncementRequest>();
     assert_eq!(fixture.post(&short_deadline_client, "Room 2").await.unwrap_err().exit_code(), 6);
     assert_eq!(fixture.pending_writes(), 1);
 
@@ -82,11 +76,10 @@ async fn rerun_does_not_duplicate_announcement() {
 #[tokio::test(flavor = "multi_thread")]
 async fn rerun_succeeds_when_deletion_was_already_applied() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
-    lose_replies::<v1::DeleteAnnouncementRequest>(&cluster);
+    let short_deadline_client = cluster.lose_replies::<v1::DeleteAnnouncementRequest>();
     let delete = async |client: &Client| {
         fixture.journal.change(client, b"A1", v1::DeleteAnnouncementRequest::default()).await.map(|it| it.response)
     };
-    let short_deadline_client = Client::connect(cluster.short_deadline_options(&[0])).unwrap();
     assert_eq!(delete(&short_deadline_client).await.unwrap_err().exit_code(), 6);
     cluster.heal();
     let client = cluster.client(&[0]);
@@ -101,7 +94,7 @@ async fn rerun_succeeds_when_deletion_was_already_applied() {
 #[tokio::test(flavor = "multi_thread")]
 async fn request_is_not_rebuilt_when_command_is_rerun() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
-    lose_replies::<v1::RevokeTokenRequest>(&cluster);
+    let short_deadline_client = cluster.lose_replies::<v1::RevokeTokenRequest>();
     let prepare_calls = std::cell::Cell::new(0);
     let revoke_latest = async |client: &Client| {
         let latest = async || {
@@ -110,7 +103,6 @@ async fn request_is_not_rebuilt_when_command_is_rerun() {
         };
         fixture.journal.change_once(client, b"latest", latest).await
     };
-    let short_deadline_client = Client::connect(cluster.short_deadline_options(&[0])).unwrap();
     assert_eq!(revoke_latest(&short_deadline_client).await.unwrap_err().exit_code(), 6);
     cluster.heal();
     revoke_latest(&cluster.client(&[0])).await.unwrap();

@@ -19,9 +19,12 @@ fn cluster() -> Cluster {
     cluster
 }
 
-/// Opens programs that only know the first node. Their first reads wait for the move, however busy the machine is.
-fn open_programs(cluster: &Cluster) -> Vec<(Client, EventStream)> {
-    open_programs_with(&cluster.options(&[0]))
+/// Opens programs that only know the first node, and waits until they use all three. Their first reads wait for the
+/// move, however busy the machine is.
+async fn spread_programs(cluster: &Cluster) -> Vec<(Client, EventStream)> {
+    let programs = open_programs_with(&cluster.options(&[0]));
+    await_readers(cluster, &programs, &[0, 1, 2]).await;
+    programs
 }
 
 /// Opens programs whose reads don't wait long for a member that never answers.
@@ -73,8 +76,7 @@ fn send(cluster: &Cluster, index: u64, kind: v1::EventKind) {
 #[tokio::test(flavor = "multi_thread")]
 async fn programs_spread_at_start_and_after_failure() {
     let cluster = cluster();
-    let mut programs = open_programs(&cluster);
-    await_readers(&cluster, &programs, &[0, 1, 2]).await;
+    let mut programs = spread_programs(&cluster).await;
     cluster.kill(0);
     await_readers(&cluster, &programs, &[1, 2]).await;
     send(&cluster, 5, v1::EventKind::Grade);
@@ -85,8 +87,7 @@ async fn programs_spread_at_start_and_after_failure() {
 #[tokio::test(flavor = "multi_thread")]
 async fn only_uploads_leave_the_one_connection() {
     let cluster = cluster();
-    let programs = open_programs(&cluster);
-    await_readers(&cluster, &programs, &[0, 1, 2]).await;
+    let programs = spread_programs(&cluster).await;
 
     for (client, _) in &programs {
         cluster.world().received.clear();
@@ -125,8 +126,7 @@ async fn calls_and_watch_leave_a_node_that_answers_no_ping() {
 #[tokio::test(flavor = "multi_thread")]
 async fn watch_without_leader_keeps_its_connection() {
     let cluster = cluster();
-    let programs = open_programs(&cluster);
-    await_readers(&cluster, &programs, &[0, 1, 2]).await;
+    let programs = spread_programs(&cluster).await;
     let connections = async || {
         let mut connections = Vec::new();
         for (client, _) in &programs {
@@ -178,8 +178,7 @@ async fn slow_member_gets_its_share_later() {
 #[tokio::test(flavor = "multi_thread")]
 async fn failed_reader_is_left_until_its_next_heartbeat() {
     let cluster = cluster();
-    let programs = open_programs(&cluster);
-    await_readers(&cluster, &programs, &[0, 1, 2]).await;
+    let programs = spread_programs(&cluster).await;
     let mut moved = None;
     for (client, _) in &programs {
         if reader(&cluster, client).await == 2 {
@@ -197,8 +196,7 @@ async fn failed_reader_is_left_until_its_next_heartbeat() {
 #[tokio::test(flavor = "multi_thread")]
 async fn calls_stay_away_from_a_node_that_cannot_forward() {
     let cluster = cluster();
-    let mut programs = open_programs(&cluster);
-    await_readers(&cluster, &programs, &[0, 1, 2]).await;
+    let mut programs = spread_programs(&cluster).await;
     let (client, events) = &mut programs[0];
     let own_node = reader(&cluster, client).await;
     cluster.fail::<v1::WhoAmIRequest>([Fault::Refuse(Code::Unavailable, "NO_LEADER")]);

@@ -597,6 +597,12 @@ impl Cluster {
         self.world().faults.extend(faults.into_iter().map(|fault| (Q::PATH, fault)));
     }
 
+    /// Drops the replies to all calls of method `Q` until the cluster is healed. Returns a client that soon gives up.
+    pub fn lose_replies<Q: Call>(&self) -> Client {
+        self.fail::<Q>(std::iter::repeat_n(Fault::LoseReply, 1000));
+        Client::connect(self.short_deadline_options(&[0])).unwrap()
+    }
+
     /// Removes all pending faults.
     pub fn heal(&self) {
         self.world().faults.clear();

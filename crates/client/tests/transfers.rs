@@ -4,10 +4,10 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use lectern_client::outbox::Outbox;
+use lectern_client::outbox::{Outbox, Queued};
 use lectern_client::{
     Call as _, Client, ClientError, ClientOptions, Code, Destination, Dirs, Link, LocalFile, NewSubmission, Reason,
-    Saved, Stage, WatchItem, declare, download, save, submit_work, upload, v1,
+    Saved, Stage, SubmitOutcome, WatchItem, declare, download, save, submit_work, upload, v1,
 };
 use lectern_proto::CHUNK_BYTES;
 
@@ -37,6 +37,17 @@ impl Fixture {
 
     fn journals(&self) -> usize {
         fs::read_dir(self.path("state/uploads")).map_or(0, Iterator::count)
+    }
+
+    async fn submit(&self, client: &Client, work: &NewSubmission) -> Result<SubmitOutcome, ClientError> {
+        submit_work(client, &self.dirs(), "ada", work, &|_| {}).await
+    }
+
+    /// Submits while the replies are lost, so that the outcome stays unknown.
+    async fn submit_without_reply(&self, cluster: &Cluster, work: &NewSubmission) {
+        let client = cluster.lose_replies::<v1::SubmitRequest>();
+        assert_eq!(self.submit(&client, work).await.unwrap_err().exit_code(), 6);
+        cluster.heal();
     }
 }
 
@@ -181,7 +192,7 @@ async fn pledge_is_reused_when_command_is_rerun() {
     cluster.fail::<v1::PutChunkRequest>(std::iter::repeat_n(Fault::Refuse(Code::Unavailable, "NO_LEADER"), 10_000));
     let options = ClientOptions { transfer_timeout: Duration::ZERO, ..cluster.short_deadline_options(&[0]) };
     let short_deadline_client = Client::connect(options).unwrap();
-    let error = submit_work(&short_deadline_client, &fixture.dirs(), "ada", &work, &|_| {}).await.unwrap_err();
+    let error = fixture.submit(&short_deadline_client, &work).await.unwrap_err();
     assert_eq!((error.exit_code(), fixture.journals()), (4, 1));
 
     cluster.heal();
@@ -205,7 +216,7 @@ async fn submission_is_restarted_after_pledge_expires() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     let work = homework(vec![fixture.file("a", b"1")]);
     cluster.fail::<v1::SubmitRequest>([Fault::Refuse(Code::FailedPrecondition, "UPLOAD_EXPIRED")]);
-    let outcome = submit_work(&cluster.client(&[0]), &fixture.dirs(), "ada", &work, &|_| {}).await.unwrap();
+    let outcome = fixture.submit(&cluster.client(&[0]), &work).await.unwrap();
     assert!(outcome.submission.is_some() && !outcome.resumed);
     assert_eq!((cluster.applied_count::<v1::PledgeRequest>(), fixture.journals()), (2, 0));
 }
@@ -216,10 +227,10 @@ async fn pledge_is_kept_when_cluster_disks_are_full() {
     let work = homework(vec![fixture.file("a", &bytes(3 * CHUNK_BYTES))]);
     let client = cluster.client(&[0]);
     cluster.fail::<v1::PutChunkRequest>(std::iter::repeat_n(Fault::Refuse(Code::ResourceExhausted, "DISKS_FULL"), 400));
-    let error = submit_work(&client, &fixture.dirs(), "ada", &work, &|_| {}).await.unwrap_err();
+    let error = fixture.submit(&client, &work).await.unwrap_err();
     assert!(error.is_refused_for(Reason::DisksFull) && fixture.journals() == 1, "{error:?}");
     cluster.heal();
-    let outcome = submit_work(&client, &fixture.dirs(), "ada", &work, &|_| {}).await.unwrap();
+    let outcome = fixture.submit(&client, &work).await.unwrap();
     assert!(outcome.resumed && outcome.submission.is_some());
     assert_eq!((cluster.applied_count::<v1::PledgeRequest>(), fixture.journals()), (1, 0));
 }
@@ -228,17 +239,14 @@ async fn pledge_is_kept_when_cluster_disks_are_full() {
 async fn rerun_does_not_duplicate_text_submission() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     let work = homework(Vec::new());
-    cluster.fail::<v1::SubmitRequest>(std::iter::repeat_n(Fault::LoseReply, 1000));
-    let client = Client::connect(cluster.short_deadline_options(&[0])).unwrap();
-    let error = submit_work(&client, &fixture.dirs(), "ada", &work, &|_| {}).await.unwrap_err();
-    assert_eq!((error.exit_code(), fixture.journals()), (6, 1));
+    fixture.submit_without_reply(&cluster, &work).await;
+    assert_eq!(fixture.journals(), 1);
 
-    cluster.heal();
-    let outcome = submit_work(&cluster.client(&[0]), &fixture.dirs(), "ada", &work, &|_| {}).await.unwrap();
+    let outcome = fixture.submit(&cluster.client(&[0]), &work).await.unwrap();
     assert!(outcome.resumed);
     assert_eq!(cluster.applied_count::<v1::SubmitRequest>(), 1);
     // Once a response has arrived, running the same command creates a new attempt.
-    let again = submit_work(&cluster.client(&[0]), &fixture.dirs(), "ada", &work, &|_| {}).await.unwrap();
+    let again = fixture.submit(&cluster.client(&[0]), &work).await.unwrap();
     assert!(!again.resumed);
     assert_eq!(cluster.applied_count::<v1::SubmitRequest>(), 2);
 }
@@ -249,15 +257,12 @@ async fn rerun_does_not_duplicate_text_submission() {
 async fn resubmitted_old_version_becomes_latest() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     let old = homework(Vec::new());
-    cluster.fail::<v1::SubmitRequest>(std::iter::repeat_n(Fault::LoseReply, 1000));
-    let client = Client::connect(cluster.short_deadline_options(&[0])).unwrap();
-    submit_work(&client, &fixture.dirs(), "ada", &old, &|_| {}).await.unwrap_err();
+    fixture.submit_without_reply(&cluster, &old).await;
 
-    cluster.heal();
     let client = cluster.client(&[0]);
     let new = NewSubmission { text: "worse after all".into(), ..old.clone() };
     for (work, attempt) in [(&new, 2), (&old, 3)] {
-        let outcome = submit_work(&client, &fixture.dirs(), "ada", work, &|_| {}).await.unwrap();
+        let outcome = fixture.submit(&client, work).await.unwrap();
         assert_eq!(outcome.submission.unwrap().attempt, attempt);
     }
 }
@@ -266,23 +271,23 @@ async fn resubmitted_old_version_becomes_latest() {
 async fn rerun_does_not_duplicate_file_submission() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     let work = homework(vec![fixture.file("a", &bytes(CHUNK_BYTES))]);
-    cluster.fail::<v1::SubmitRequest>(std::iter::repeat_n(Fault::LoseReply, 1000));
-    let client = Client::connect(cluster.short_deadline_options(&[0])).unwrap();
-    let error = submit_work(&client, &fixture.dirs(), "ada", &work, &|_| {}).await.unwrap_err();
-    assert_eq!((error.exit_code(), fixture.journals()), (6, 1));
+    fixture.submit_without_reply(&cluster, &work).await;
+    assert_eq!(fixture.journals(), 1);
 
-    cluster.heal();
-    let outcome = submit_work(&cluster.client(&[0]), &fixture.dirs(), "ada", &work, &|_| {}).await.unwrap();
+    let outcome = fixture.submit(&cluster.client(&[0]), &work).await.unwrap();
     assert!(outcome.resumed);
     assert_eq!((cluster.applied_count::<v1::PledgeRequest>(), cluster.applied_count::<v1::SubmitRequest>()), (1, 1));
+}
+
+async fn queue(outbox: &Outbox, work: &NewSubmission) -> Queued {
+    outbox.queue(work, &ClientError::unavailable(Reason::NoLeader, "no leader")).await.unwrap()
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn undeletable_outbox_item_is_submitted_once() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     let (client, outbox) = (cluster.client(&[0]), Outbox::new(&fixture.dirs(), "ada in C1"));
-    let unavailable = ClientError::unavailable(Reason::NoLeader, "no leader");
-    let item = outbox.queue(&homework(vec![fixture.file("a", b"1")]), &unavailable).await.unwrap();
+    let item = queue(&outbox, &homework(vec![fixture.file("a", b"1")])).await;
     // Replace the item's file with a directory, so that deleting the file fails even for root.
     let item_path = fixture.path("state/outbox").join(&item.id).join("item.json");
     fs::remove_file(&item_path).unwrap();
@@ -298,8 +303,7 @@ async fn undeletable_outbox_item_is_submitted_once() {
 async fn queued_work_does_not_replace_newer_submission() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     let (client, outbox) = (cluster.client(&[0]), Outbox::new(&fixture.dirs(), "ada in C1"));
-    let unavailable = ClientError::unavailable(Reason::NoLeader, "no leader");
-    let item = outbox.queue(&homework(Vec::new()), &unavailable).await.unwrap();
+    let item = queue(&outbox, &homework(Vec::new())).await;
     // The fake cluster's time is always 7 ms, so an attempt at 8 ms is newer than the queued item.
     let attempt = |submitted_at_ms| v1::Submission { attempt: 1, submitted_at_ms, ..Default::default() };
     cluster.world().attempts = vec![attempt(8)];
@@ -315,7 +319,7 @@ async fn queued_work_does_not_replace_newer_submission() {
     cluster.world().attempts = vec![itself, v1::Submission { attempt: 2, ..attempt(8) }];
     assert!(outbox.send(&client, &item, &|_| {}).await.unwrap().is_some());
 
-    let item = outbox.queue(&homework(Vec::new()), &unavailable).await.unwrap();
+    let item = queue(&outbox, &homework(Vec::new())).await;
     cluster.world().attempts = vec![attempt(-86_400_000)];
     assert!(outbox.send(&client, &item, &|_| {}).await.unwrap().is_some(), "an older submission doesn't block sending");
 }
@@ -345,8 +349,7 @@ async fn queued_work_waits_for_the_server_to_be_upgraded() {
 async fn outbox_detects_newer_work_despite_clock_change() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     let (client, outbox) = (cluster.client(&[0]), Outbox::new(&fixture.dirs(), "ada in C1"));
-    let unavailable = ClientError::unavailable(Reason::NoLeader, "no leader");
-    let item = outbox.queue(&homework(Vec::new()), &unavailable).await.unwrap();
+    let item = queue(&outbox, &homework(Vec::new())).await;
     let item_path = fixture.path("state/outbox").join(&item.id).join("item.json");
     // Simulate a clock that was two hours ahead when the work was queued.
     let ahead = |text: String, at_ms: i64| text.replace(&at_ms.to_string(), &(at_ms + 7_200_000).to_string());
@@ -362,8 +365,7 @@ async fn outbox_detects_newer_work_despite_clock_change() {
 async fn queued_duplicate_does_not_replace_later_version() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     let (client, outbox) = (cluster.client(&[0]), Outbox::new(&fixture.dirs(), "ada in C1"));
-    let unavailable = ClientError::unavailable(Reason::NoLeader, "no leader");
-    let item = outbox.queue(&homework(Vec::new()), &unavailable).await.unwrap();
+    let item = queue(&outbox, &homework(Vec::new())).await;
     let attempt = |attempt, text: &str| {
         let text = text.to_owned();
         v1::Submission { attempt, text, submitted_at_ms: 8, ..Default::default() }
@@ -378,8 +380,7 @@ async fn queued_duplicate_does_not_replace_later_version() {
 async fn outbox_detects_newer_work_during_upload() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     let (client, outbox) = (cluster.client(&[0]), Outbox::new(&fixture.dirs(), "ada in C1"));
-    let unavailable = ClientError::unavailable(Reason::NoLeader, "no leader");
-    let item = outbox.queue(&homework(vec![fixture.file("a", b"1")]), &unavailable).await.unwrap();
+    let item = queue(&outbox, &homework(vec![fixture.file("a", b"1")])).await;
     let newer = v1::Submission { attempt: 1, submitted_at_ms: 8, ..Default::default() };
     let submit_newer_work = |stage: Stage<'_>| {
         if let Stage::Uploading(_) = stage {
@@ -399,10 +400,9 @@ async fn outbox_detects_newer_work_during_upload() {
 async fn sent_item_does_not_block_next_item() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     let (client, outbox) = (cluster.client(&[0]), Outbox::new(&fixture.dirs(), "ada in C1"));
-    let unavailable = ClientError::unavailable(Reason::NoLeader, "no leader");
     for text in ["old", "new"] {
         let work = NewSubmission { text: text.into(), ..homework(Vec::new()) };
-        outbox.queue(&work, &unavailable).await.unwrap();
+        queue(&outbox, &work).await;
     }
     for item in outbox.list().unwrap() {
         assert!(outbox.send(&client, &item, &|_| {}).await.unwrap().is_some());
@@ -419,8 +419,7 @@ async fn sent_item_does_not_block_next_item() {
 async fn refused_item_is_not_resent_automatically() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     let outbox = Outbox::new(&fixture.dirs(), "ada in C1");
-    let unavailable = ClientError::unavailable(Reason::NoLeader, "no leader");
-    let item = outbox.queue(&homework(Vec::new()), &unavailable).await.unwrap();
+    let item = queue(&outbox, &homework(Vec::new())).await;
     for (owner, is_auto_sent) in [("ada in C2", true), ("ada in C1", false)] {
         cluster.fail::<v1::SubmitRequest>([Fault::Refuse(Code::FailedPrecondition, "NO_ATTEMPTS_LEFT")]);
         let sent = Outbox::new(&fixture.dirs(), owner).send(&cluster.client(&[0]), &item, &|_| {}).await;
@@ -434,7 +433,7 @@ async fn journal_is_deleted_when_submission_is_refused() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     cluster.fail::<v1::SubmitRequest>([Fault::Refuse(Code::FailedPrecondition, "NO_ATTEMPTS_LEFT")]);
     let client = cluster.client(&[0]);
-    let error = submit_work(&client, &fixture.dirs(), "ada", &homework(Vec::new()), &|_| {}).await.unwrap_err();
+    let error = fixture.submit(&client, &homework(Vec::new())).await.unwrap_err();
     assert!(error.is_refused_for(Reason::NoAttemptsLeft));
     assert_eq!(fixture.journals(), 0);
 }
@@ -463,14 +462,11 @@ async fn submit_succeeds_if_journal_is_unwritable() {
 async fn in_memory_keys_prevent_duplicate_submission() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     fs::write(fixture.path("state"), "").unwrap();
-    cluster.fail::<v1::SubmitRequest>(std::iter::repeat_n(Fault::LoseReply, 1000));
-    let client = Client::connect(cluster.short_deadline_options(&[0])).unwrap();
-    let error = submit_work(&client, &fixture.dirs(), "ada", &homework(Vec::new()), &|_| {}).await.unwrap_err();
-    assert_eq!(error.exit_code(), 6);
-    cluster.heal();
+    fixture.submit_without_reply(&cluster, &homework(Vec::new())).await;
+
     let client = cluster.client(&[0]);
     for attempts in [1, 2] {
-        submit_work(&client, &fixture.dirs(), "ada", &homework(Vec::new()), &|_| {}).await.unwrap();
+        fixture.submit(&client, &homework(Vec::new())).await.unwrap();
         assert_eq!(
             cluster.applied_count::<v1::SubmitRequest>(),
             attempts,
@@ -483,8 +479,7 @@ async fn in_memory_keys_prevent_duplicate_submission() {
 async fn outbox_write_error_does_not_hide_server_refusal() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     let outbox = Outbox::new(&fixture.dirs(), "ada in C1");
-    let unavailable = ClientError::unavailable(Reason::NoLeader, "no leader");
-    let item = outbox.queue(&homework(Vec::new()), &unavailable).await.unwrap();
+    let item = queue(&outbox, &homework(Vec::new())).await;
     // Replace the lock file with a directory, so that updating the outbox fails even for root.
     let lock = fixture.path("state/outbox/.lock");
     fs::remove_file(&lock).unwrap();
@@ -733,7 +728,7 @@ async fn small_work_is_one_write_even_if_reply_is_lost() {
     let fixture = Fixture::new();
     let work = homework(vec![fixture.file("a.py", b"pass")]);
 
-    let outcome = submit_work(&cluster.client(&[0]), &fixture.dirs(), "ada", &work, &|_| {}).await.unwrap();
+    let outcome = fixture.submit(&cluster.client(&[0]), &work).await.unwrap();
 
     assert_eq!(outcome.submission.unwrap().text, work.text);
     assert_eq!(cluster.world().applied.len(), 1);
@@ -776,7 +771,7 @@ async fn small_pledge_goes_whole_to_another_member_after_a_silence() {
     let options = ClientOptions { attempt_timeout: Duration::from_secs(12), ..cluster.options(&[0, 1]) };
     let client = Client::connect(ClientOptions { call_deadline: options.attempt_timeout, ..options }).unwrap();
 
-    submit_work(&client, &fixture.dirs(), "ada", &work, &|_| {}).await.unwrap();
+    fixture.submit(&client, &work).await.unwrap();
 
     assert_eq!(cluster.world().applied, [v1::PledgeRequest::PATH]);
 }
