@@ -47,7 +47,7 @@ pub(crate) fn diagnose(output: &str, program: &Program<'_>) -> Option<Diagnosis>
     let calls = output.lines().filter_map(|line| line.split_once("+  where ")).map(|(_, call)| clip(call));
     // For unittest, quote the `self.assert…` line from the traceback, because it shows the test's arguments.
     let calls = calls.chain(output.lines().map(str::trim).filter(|line| line.starts_with("self.assert")).map(clip));
-    let mut found = Diagnosis {
+    let found = Diagnosis {
         cause: Cause::Assertion,
         summary: "An assertion failed:".into(),
         evidence: [clip(message)].into_iter().chain(calls.take(1)).collect(),
@@ -56,10 +56,7 @@ pub(crate) fn diagnose(output: &str, program: &Program<'_>) -> Option<Diagnosis>
         question: question.into(),
         ..Diagnosis::default()
     };
-    if let Some(suspect) = suspect {
-        suspect.add_to(&mut found);
-    }
-    Some(found)
+    Some(found.with_suspect(suspect))
 }
 
 /// Explains a failed assertion in Java or C. Its output doesn't name the function that was tested, so the diagnosis has

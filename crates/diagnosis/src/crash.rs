@@ -61,7 +61,7 @@ pub(crate) fn diagnose_error(output: &str, program: &Program<'_>) -> Option<Diag
         Some(line) => format!("There is an error in line {} of {}:", line.number, quote(&line.file)),
         None => "There is an error:".into(),
     };
-    let mut found = Diagnosis {
+    let found = Diagnosis {
         cause: Cause::Error,
         summary,
         evidence: vec![clip(error.message)],
@@ -70,10 +70,7 @@ pub(crate) fn diagnose_error(output: &str, program: &Program<'_>) -> Option<Diag
         question: error.rule.question.into(),
         ..Diagnosis::default()
     };
-    if let Some(suspect) = suspect {
-        suspect.add_to(&mut found);
-    }
-    Some(found)
+    Some(found.with_suspect(suspect))
 }
 
 /// Checks whether Python reports a variable as undefined because its only assignment is in a conditional block that

@@ -42,11 +42,8 @@ pub(crate) fn diagnose(comparison: &Comparison<'_>, program: &Program<'_>) -> Op
         let summary =
             format!("{subject} is empty{}.", if comparison.actual.is_empty() { "" } else { " after the prompt" });
         let evidence = vec![format!("expected  {}", clip(comparison.expected.lines().next()?))];
-        let mut found = Diagnosis { summary, evidence, ..no_output(comparison, program) };
-        if let Some(suspect) = suspects::find_input_mistake(program) {
-            suspect.add_to(&mut found);
-        }
-        return Some(found);
+        let found = Diagnosis { summary, evidence, ..no_output(comparison, program) };
+        return Some(found.with_suspect(suspects::find_input_mistake(program)));
     }
     let Some(expected) = comparison.expected_text(actual) else {
         let explanation = "The test compares the output with a regular expression.";
@@ -82,14 +79,11 @@ pub(crate) fn diagnose(comparison: &Comparison<'_>, program: &Program<'_>) -> Op
         if ignores_input { difference.ignored_input() } else { difference.explain(&expected[at..], &actual[at..]) };
     if matches!(found.cause, Cause::Value | Cause::NeverChanges | Cause::MissingLine)
         && let Some(printer) = &difference.printer
-        && let Some(suspect) = suspects::find(program, printer.statement, &difference.origins())
     {
-        suspect.add_to(&mut found);
+        found = found.with_suspect(suspects::find(program, printer.statement, &difference.origins()));
     }
-    if !matches!(found.cause, Cause::Spacing | Cause::Case | Cause::Float)
-        && let Some(suspect) = suspects::find_input_mistake(program)
-    {
-        suspect.add_to(&mut found);
+    if !matches!(found.cause, Cause::Spacing | Cause::Case | Cause::Float) {
+        found = found.with_suspect(suspects::find_input_mistake(program));
     }
     Some(Diagnosis {
         summary: format!("{subject} first differs in line {}:", skipped + at + 1),
@@ -175,11 +169,8 @@ fn unreached_print<'a>(program: &Program<'a>, print: &Statement<'a>) -> Diagnosi
     let calculations = steps.iter().copied().filter(|it| !it.is_loop() && !it.reads_input()).take(1);
     let lines = to_lines(main_guards.chain(exits).chain(calculations).chain(heads.iter().copied()).chain([print]));
     let explanation = format!("The program never reaches line {}, which prints.", print.line);
-    let mut found = finding(Cause::NoOutput, explanation, lines, "Which conditions must hold to get there? Do they?");
-    if let Some(suspect) = suspects::find(program, print, &steps) {
-        suspect.add_to(&mut found);
-    }
-    found
+    let found = finding(Cause::NoOutput, explanation, lines, "Which conditions must hold to get there? Do they?");
+    found.with_suspect(suspects::find(program, print, &steps))
 }
 
 impl<'s, 'a> Difference<'s, 'a> {

@@ -26,13 +26,17 @@ impl<'s, 'a> Suspect<'s, 'a> {
     fn never_reset(statement: &'s Statement<'a>, name: &str) -> Self {
         Self { statement, reason: format!("{} starts at 0 only once, so it includes the earlier rounds.", quote(name)) }
     }
+}
 
-    /// Puts the suspicious statement first among the lines that `diagnosis` points at, and appends the reason to its
-    /// explanation.
-    pub fn add_to(self, diagnosis: &mut Diagnosis) {
-        diagnosis.has_suspect = true;
-        diagnosis.lines.insert(0, self.statement.to_line());
-        diagnosis.explanation = format!("{} {}", diagnosis.explanation, self.reason).trim_start().into();
+impl Diagnosis {
+    /// Puts the suspicious statement first among the lines to look at, and appends the reason to the explanation.
+    pub(crate) fn with_suspect(mut self, suspect: Option<Suspect<'_, '_>>) -> Self {
+        let Some(Suspect { statement, reason }) = suspect else { return self };
+
+        self.has_suspect = true;
+        self.lines.insert(0, statement.to_line());
+        self.explanation = format!("{} {reason}", self.explanation).trim_start().into();
+        self
     }
 }
 
