@@ -10,13 +10,13 @@ use tempfile::NamedTempFile;
 
 use crate::pdf;
 
-const HELPER: &str = env!("CARGO_BIN_EXE_lectern-extract");
+pub const HELPER: &str = env!("CARGO_BIN_EXE_lectern-extract");
 
 /// The timeout is much longer than these tests need. The hanging helper sleeps for ten minutes, so the timeout still
 /// expires well before that helper wakes up.
 const TIMEOUT: Duration = Duration::from_mins(5);
 
-fn temp_file(bytes: &[u8]) -> NamedTempFile {
+pub fn temp_file(bytes: &[u8]) -> NamedTempFile {
     let file = NamedTempFile::new().unwrap();
     std::fs::write(file.path(), bytes).unwrap();
     file

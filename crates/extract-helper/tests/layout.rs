@@ -5,11 +5,9 @@
 use std::path::Path;
 
 use lectern_documents::extract::{ExtractError, Limits, Page, PageImage, extract_pages, render_page};
-use tempfile::NamedTempFile;
 
+use crate::extract::{HELPER, temp_file};
 use crate::pdf;
-
-const HELPER: &str = env!("CARGO_BIN_EXE_lectern-extract");
 
 /// Returns the PDF operators that draw `text` in font size `size`. The text starts at `x`, and lies `rise` points above
 /// the first line's baseline.
@@ -19,12 +17,6 @@ fn text(x: f32, rise: f32, size: u8, text: &str) -> String {
 
 fn bar(x: f32, rise: f32, width: f32) -> String {
     format!("{x} {} {width} 0.4 re f ", 699.8 + rise)
-}
-
-fn temp_file(bytes: &[u8]) -> NamedTempFile {
-    let file = NamedTempFile::new().unwrap();
-    std::fs::write(file.path(), bytes).unwrap();
-    file
 }
 
 fn read(operators: &[String]) -> Page {

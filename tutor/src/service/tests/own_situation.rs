@@ -127,8 +127,7 @@ fn task_competes_with_notes_in_its_chat() {
         ("can I use arrays?", true, TASK, "holds values"),
         ("what weighs a parcel", false, TASK, "These sections"),
     ] {
-        let mut asked = student(question);
-        asked.assignment = Some(asked.assignments[1].clone());
+        let asked = in_chat_of_open_work(question);
         let ranking = Ranking {
             passages: vec![passage(1, notes)],
             is_sure,
