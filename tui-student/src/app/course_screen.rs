@@ -41,19 +41,10 @@ impl Course {
         Self { slug: slug.into(), tabs: Children::default(), active: 0, title_areas: Cell::default() }
     }
 
-    /// Creates the screen with the given tab active. `tab` is an index into [`TITLES`].
-    pub fn on_tab(slug: &str, tab: usize) -> Self {
-        Self { active: tab.min(TITLES.len() - 1), ..Self::new(slug) }
-    }
-
-    /// Creates the screen with the Materials tab active.
-    pub fn materials(slug: &str) -> Self {
-        Self::on_tab(slug, 1)
-    }
-
-    /// Creates the screen with the Announcements tab active.
-    pub fn announcements(slug: &str) -> Self {
-        Self::on_tab(slug, 3)
+    /// Creates the screen with the given tab active. `title` is one of [`TITLES`], in any case.
+    pub fn on_tab(slug: &str, title: &str) -> Self {
+        let active = TITLES.iter().position(|it| it.eq_ignore_ascii_case(title)).unwrap_or(0);
+        Self { active, ..Self::new(slug) }
     }
 
     fn create_tab(slug: &str, tab: usize) -> Box<dyn Screen<Student>> {

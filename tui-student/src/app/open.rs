@@ -13,7 +13,7 @@ use crate::practice::screen::Mastery;
 use crate::submit::screen::SubmitScreen;
 
 pub fn announcements(course: &str, cx: &mut Cx<'_, Student>) {
-    cx.push(Course::announcements(course));
+    cx.push(Course::on_tab(course, "Announcements"));
 }
 
 pub fn assignment(assignment_ref: AssignmentRef, cx: &mut Cx<'_, Student>) {
@@ -33,7 +33,7 @@ pub fn help_queue(subject: Subject, cx: &mut Cx<'_, Student>) {
 }
 
 pub fn materials(course: &str, cx: &mut Cx<'_, Student>) {
-    cx.push(Course::materials(course));
+    cx.push(Course::on_tab(course, "Materials"));
 }
 
 /// Opens a course's practice topics.

@@ -201,10 +201,7 @@ pub fn visit(place: &Place, cx: &mut Cx<'_, Student>) {
                 open_unread(&item, cx);
             }
         }
-        TAB => {
-            let tab = TITLES.iter().position(|title| title.to_lowercase() == rest);
-            cx.push(Course::on_tab(course, tab.unwrap_or(0)));
-        }
+        TAB => cx.push(Course::on_tab(course, rest)),
         _ => cx.push(Course::new(course)),
     }
 }

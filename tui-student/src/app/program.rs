@@ -13,11 +13,11 @@ use lectern_tui_kit::previews::PreviewCx;
 use lectern_tui_kit::program::{Banner, Dockable, Outbox, Program, Reply};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::screen::{Cx, Tone};
+use lectern_tui_kit::shared;
 use lectern_tui_kit::shared::discussion::Role;
 use lectern_tui_kit::shared::{SharedScreens, account};
 use lectern_tui_kit::signpost::Signpost;
 use lectern_tui_kit::widgets::preview::Preview;
-use lectern_tui_kit::{placeholders, shared};
 
 use super::keys::{NOT_FOR_GUESTS, SCOPES};
 use crate::app::effects::{Effect, Env, Message};
@@ -35,7 +35,7 @@ use crate::home::screen::Home;
 use crate::quizzes::keys::READ_ANNOUNCEMENTS;
 use crate::submit::sending::{AcceptedAttempt, SubmitResult};
 use crate::ui::keys::{CHAT, TESTS};
-use crate::ui::labels;
+use crate::ui::{labels, show_failure};
 
 /// The full-screen student program.
 #[derive(Debug)]
@@ -110,12 +110,7 @@ impl Program for Student {
                         };
                         cx.toast(Tone::Plain, format!("{work} NOT submitted: {}", labels::KEPT_AS_REQUEST));
                     }
-                    Err(failure) => {
-                        cx.toast(
-                            Tone::Bad,
-                            format!("{assignment_ref} was not submitted: {}", placeholders::failure_message(&failure)),
-                        );
-                    }
+                    Err(failure) => show_failure(&failure, &format!("{assignment_ref} was not submitted"), cx),
                 }
             }
             Message::Queued(Ok(queued)) => {
@@ -126,22 +121,11 @@ impl Program for Student {
                 }
                 cx.model.queued = queued;
             }
-            Message::Queued(Err(failure)) => {
-                cx.toast(
-                    Tone::Bad,
-                    format!("Could not read your queued work: {}", placeholders::failure_message(&failure)),
-                );
-            }
-            Message::Kept(Err(failure)) => {
-                cx.toast(
-                    Tone::Bad,
-                    format!("The draft is not saved on this machine: {}", placeholders::failure_message(&failure)),
-                );
-            }
+            Message::Queued(Err(failure)) => show_failure(&failure, "Could not read your queued work", cx),
+            Message::Kept(Err(failure)) => show_failure(&failure, "The draft is not saved on this machine", cx),
             Message::DraftSaved(Err(failure)) => {
-                let why = placeholders::failure_message(&failure);
                 let state = if guest::is_on() { "NOT saved" } else { "saved on this machine, but not on the server" };
-                cx.toast(Tone::Bad, format!("The draft is {state}: {why}"));
+                show_failure(&failure, &format!("The draft is {state}"), cx);
             }
             // The quiz screen has closed, so its save is handled here. If a newer answer to the same question was
             // waiting for this save, send that answer now.
@@ -153,15 +137,8 @@ impl Program for Student {
                     cx.run(next);
                 }
             }
-            Message::AnswerSaved(Err(failure)) => {
-                cx.toast(Tone::Bad, format!("An answer was not saved: {}", placeholders::failure_message(&failure)));
-            }
-            Message::QuizFinished(Err(failure)) => {
-                cx.toast(
-                    Tone::Bad,
-                    format!("The attempt was not submitted: {}", placeholders::failure_message(&failure)),
-                );
-            }
+            Message::AnswerSaved(Err(failure)) => show_failure(&failure, "An answer was not saved", cx),
+            Message::QuizFinished(Err(failure)) => show_failure(&failure, "The attempt was not submitted", cx),
             Message::QuizStarted(Ok(_)) => {
                 cx.toast(Tone::Bad, "The quiz you left has started, and its time is running. Open it to continue.");
             }

@@ -22,6 +22,7 @@ pub fn warning(sitting: &Sitting, now_ms: i64) -> Option<&'static str> {
 }
 
 /// Follows an assignment that the student has started. It outlasts the attempt, because the staff can reopen that.
+#[derive(Default)]
 pub struct Follower {
     name: AssignmentRef,
     pub status: Live<SittingStatus>,
@@ -42,17 +43,8 @@ pub struct Follower {
 impl Follower {
     pub fn new(name: AssignmentRef, is_on_screen: bool) -> Self {
         let query = SittingStatus(name.clone());
-        Self {
-            status: if is_on_screen { Live::known(query, Status::default()) } else { Live::new(query) },
-            announcements: Live::default(),
-            confirmed: None,
-            to_rescue: None,
-            unsent: Live::default(),
-            last_warning: None,
-            was_running: false,
-            is_on_screen,
-            name,
-        }
+        let status = if is_on_screen { Live::known(query, Status::default()) } else { Live::new(query) };
+        Self { name, status, is_on_screen, ..Self::default() }
     }
 
     pub fn queries(&mut self) -> [&mut dyn LiveData<Student>; 3] {

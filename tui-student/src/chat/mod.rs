@@ -43,7 +43,7 @@ use crate::chat::keys::{
 use crate::checks::TestResults;
 use crate::checks::failed_test::{describe_sending, to_request, visible_output};
 use crate::checks::trace::{Traced, TracedTest};
-use crate::practice::{HasPractice, Topics};
+use crate::practice::{PracticeSettings, Topics};
 
 const MAX_MESSAGE_BYTES: usize = 32 * 1024;
 
@@ -58,7 +58,7 @@ pub struct Chat {
     levels_request: Ticket<Vec<v1::TopicMastery>>,
     /// Whether "quiz me" would find a question, once the server has said so.
     has_practice: Option<bool>,
-    practice_request: Ticket<bool>,
+    practice_request: Ticket<v1::ListMasteryResponse>,
     input: Editor,
     sending: Mutation<discussion::Change>,
     /// The test results that are being read, to find the failed test whose code the student wants to share.
@@ -238,7 +238,7 @@ impl Chat {
     fn load_levels(&mut self, cx: &mut Cx<'_, Student>) {
         if !self.subject.course.is_empty() {
             self.levels_request = cx.fetch(Topics(self.subject.course.clone()));
-            self.practice_request = cx.fetch(HasPractice(self.subject.course.clone()));
+            self.practice_request = cx.fetch(PracticeSettings(self.subject.course.clone()));
         }
     }
 
@@ -269,8 +269,8 @@ impl Chat {
 
     fn on_answers(&mut self, cx: &mut Cx<'_, Student>) {
         self.follow_end();
-        if let Some(Ok(has_practice)) = self.practice_request.take() {
-            self.has_practice = Some(has_practice);
+        if let Some(Ok(settings)) = self.practice_request.take() {
+            self.has_practice = Some(!settings.no_practice);
         }
         if let Some(Ok(levels)) = self.levels_request.take() {
             self.levels = levels;

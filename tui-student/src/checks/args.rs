@@ -20,7 +20,7 @@ pub enum CheckCommand {
     /// Explain why a test failed, and point at the lines to look at. Without --tutor, nothing is sent anywhere.
     Why(WhyArgs),
     /// Show what your Python code did in a failed public test: each line, its values, calls and output.
-    Trace(TraceArgs),
+    Trace(FailedTestArgs),
     /// Run the public tests without submitting: on this machine if it can, and otherwise on the server.
     Run(RunArgs),
 }
@@ -52,9 +52,9 @@ pub struct RunArgs {
     pub trace: bool,
 }
 
-/// The arguments of `test trace`.
+/// The arguments that select a failed test.
 #[derive(Args, Debug)]
-pub struct TraceArgs {
+pub struct FailedTestArgs {
     /// The assignment, such as `cs101/hw3`.
     pub assignment: AssignmentRef,
     /// The test's name, or a part of it; by default the first failed test.
@@ -67,13 +67,9 @@ pub struct TraceArgs {
 /// The arguments of `test why`.
 #[derive(Args, Debug)]
 pub struct WhyArgs {
-    /// The assignment, such as `cs101/hw3`.
-    pub assignment: AssignmentRef,
-    /// The test's name, or a part of it; by default the first failed test.
-    pub test: Option<String>,
-    /// The attempt; by default the latest, or your last `test run` if that is newer.
-    #[arg(long, default_value_t = 0)]
-    pub attempt: u32,
+    /// The test to explain.
+    #[command(flatten)]
+    pub failed: FailedTestArgs,
     /// Also ask the tutor. This sends the test's result, your code and its values to its language model, and saves
     /// them in a private thread that the staff can read.
     #[arg(long)]

@@ -16,7 +16,7 @@ const MAX_FILE_BYTES: u64 = 256 << 10;
 const MAX_FILES: usize = 40;
 const MAX_TITLE_BYTES: usize = 100;
 /// If a student submits text instead of files, the tests receive the text in a file with this name.
-const TEXT_FILE: &str = "submission.txt";
+pub const TEXT_FILE: &str = "submission.txt";
 
 /// Returns true for a small source file. Other files, such as essays and data, are never read or sent with a question.
 fn is_code(name: &str, size: u64) -> bool {

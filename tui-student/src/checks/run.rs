@@ -22,9 +22,6 @@ use super::{last_run, trace};
 use crate::checks::failed_test;
 use crate::ui::piped::{Content, Piped, content_root};
 
-/// If a student submits text instead of files, the tests receive the text in a file with this name.
-const TEXT_FILE: &str = "submission.txt";
-
 /// The work that a run tests.
 struct Tested<'a> {
     assignment: &'a AssignmentRef,
@@ -167,7 +164,7 @@ async fn read_work(args: &RunArgs, session: &Session) -> Result<(AssignmentRef, 
     let found = assignment::get(&named, session).await?;
     let settings = found.settings.clone().unwrap_or_default();
     let content = match input.content(args.name.as_deref(), &found.slug, &settings)? {
-        Content::Text(_) => input.content(Some(TEXT_FILE), &found.slug, &settings)?,
+        Content::Text(_) => input.content(Some(failed_test::TEXT_FILE), &found.slug, &settings)?,
         other => other,
     };
     let files = match content {

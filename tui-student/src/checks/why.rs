@@ -13,7 +13,7 @@ use lectern_frontend::text;
 use lectern_proto::v1;
 use serde_json::{Value, json};
 
-use super::args::WhyArgs;
+use super::args::{FailedTestArgs, WhyArgs};
 use super::last_run;
 use super::trace::{self, QUESTION_TIMEOUT, Traced};
 use crate::checks::failed_test;
@@ -34,24 +34,17 @@ pub struct FailedResult {
 impl FailedResult {
     /// Finds the named test, or else the first failed one. If none failed, says so and returns `None`. The JSON then has
     /// a null in the field `subject`.
-    pub async fn find(
-        assignment: &AssignmentRef,
-        attempt: u32,
-        name: Option<&str>,
-        subject: &str,
-        session: &Session,
-    ) -> Result<Option<Self>> {
-        let (found, files_of_run) = find_result(assignment, attempt, session).await?;
+    pub async fn find(args: &FailedTestArgs, subject: &str, session: &Session) -> Result<Option<Self>> {
+        let (found, files_of_run) = find_result(&args.assignment, args.attempt, session).await?;
+        let origin = if files_of_run.is_some() { LAST_RUN.into() } else { format!("attempt {}", found.attempt) };
         let Some(report) = &found.report else {
-            let origin = if files_of_run.is_some() { LAST_RUN.into() } else { format!("attempt {}", found.attempt) };
             let status = check::status_text(&found);
             let state = if found.unreadable { status } else { format!("no result: {status}") };
             let message = format!("{origin} has {state}\n{}", check::describe(&found, false));
             return Err(Error::usage(message.trim_end()));
         };
 
-        let Some(test) = choose(report, name)? else {
-            let origin = if files_of_run.is_some() { LAST_RUN.into() } else { format!("attempt {}", found.attempt) };
+        let Some(test) = choose(report, args.test.as_deref())? else {
             let hidden = if found.hidden_tests > 0 { " Hidden tests are not explained." } else { "" };
             session.show(json!({"attempt": found.attempt, "test": null, subject: null}), || {
                 format!("No test that you can see failed in {origin}.{hidden}")
@@ -61,7 +54,7 @@ impl FailedResult {
 
         let files = match files_of_run {
             Some(files) => files,
-            None => failed_test::submitted_files(assignment, found.attempt, session).await?,
+            None => failed_test::submitted_files(&args.assignment, found.attempt, session).await?,
         };
         Ok(Some(Self { attempt: found.attempt, test: test.clone(), report: report.clone(), files }))
     }
@@ -100,9 +93,8 @@ impl FailedResult {
 }
 
 pub async fn run(args: WhyArgs, session: &Session) -> Result<()> {
-    let assignment = &args.assignment;
-    let found = FailedResult::find(assignment, args.attempt, args.test.as_deref(), "diagnosis", session).await?;
-    let Some(found) = found else { return Ok(()) };
+    let assignment = &args.failed.assignment;
+    let Some(found) = FailedResult::find(&args.failed, "diagnosis", session).await? else { return Ok(()) };
     let FailedResult { test, report, files, .. } = &found;
 
     let visible = failed_test::visible_output(test, report);

@@ -61,7 +61,9 @@ impl Drafts {
         draft: LocalDraft,
     ) -> Result<(), Failure> {
         let _guard = self.locks(&draft.username, assignment_ref).disk.lock_owned().await;
-        write(session, assignment_ref, draft).await
+        let files = session_files(session, &draft.username, assignment_ref);
+        let written = tokio::task::spawn_blocking(move || replace(&files[0], &draft));
+        written.await.map_err(|error| Failure::local(error.to_string()))?
     }
 
     /// Returns the user's local draft for an assignment, if any.
@@ -198,13 +200,6 @@ fn find(files: &[PathBuf], username: &str) -> Result<Option<LocalDraft>, Failure
     Ok(None)
 }
 
-/// Writes a draft atomically. A crash leaves either the old or the new draft.
-async fn write(session: &Session, assignment_ref: &AssignmentRef, draft: LocalDraft) -> Result<(), Failure> {
-    let files = session_files(session, &draft.username, assignment_ref);
-    let written = tokio::task::spawn_blocking(move || replace(&files[0], &draft));
-    written.await.map_err(|error| Failure::local(error.to_string()))?
-}
-
 /// Copies the base revision and sync state of `draft` to the local copy, if both have the same text.
 fn update_sync_state(files: &[PathBuf], draft: &LocalDraft) -> Result<(), Failure> {
     match find(files, &draft.username)? {
@@ -213,6 +208,7 @@ fn update_sync_state(files: &[PathBuf], draft: &LocalDraft) -> Result<(), Failur
     }
 }
 
+/// Writes a draft atomically. A crash leaves either the old or the new draft.
 fn replace(path: &Path, draft: &LocalDraft) -> Result<(), Failure> {
     let text = serde_json::to_string(draft).map_err(|error| Failure::local(error.to_string()))?;
     let written = private_file::replace(path, &text);

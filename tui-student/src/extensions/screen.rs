@@ -19,7 +19,7 @@ use crate::app::program::Student;
 pub fn open(assignment: &v1::Assignment, cx: &mut Cx<'_, Student>) {
     let grace_ms = assignment.late_terms.as_ref().map_or(0, |terms| i64::from(terms.grace_seconds) * 1000);
     let is_overdue = assignment.mine.and_then(|mine| mine.due_at_ms).is_some_and(|due| due + grace_ms < cx.now_ms);
-    if is_overdue && !is_pending(assignment) {
+    if is_overdue && pending_request(assignment).is_none() {
         cx.toast(Tone::Bad, "The due date has passed. Ask your instructor for an extension.");
     } else {
         cx.push(form(assignment));
@@ -28,8 +28,9 @@ pub fn open(assignment: &v1::Assignment, cx: &mut Cx<'_, Student>) {
 
 /// Asks how much more time the student needs, and why.
 pub(crate) fn form(assignment: &v1::Assignment) -> FormScreen<Student> {
-    let hint = if is_pending(assignment) { "such as 2d; 0 withdraws your request" } else { "such as 12h or 2d" };
-    let reason = pending_request(assignment).map_or("", |request| &request.reason);
+    let pending = pending_request(assignment);
+    let hint = if pending.is_some() { "such as 2d; 0 withdraws your request" } else { "such as 12h or 2d" };
+    let reason = pending.map_or("", |request| &request.reason);
     let due_ms = assignment.mine.and_then(|mine| mine.due_at_ms);
     let form = Form::new([
         Field::text("time", "More time").required().hint(hint).explain(move |typed, ctx| {
@@ -40,7 +41,7 @@ pub(crate) fn form(assignment: &v1::Assignment) -> FormScreen<Student> {
         Field::text("reason", "Reason").value(reason).hint("needed if your instructor decides; only they can read it"),
     ]);
 
-    let parse = if is_pending(assignment) { parse_duration } else { parse_length };
+    let parse = if pending.is_some() { parse_duration } else { parse_length };
     let assignment_ref = AssignmentRef::new(&assignment.course_slug, &assignment.slug);
     let title = format!("Ask for an extension of {}", assignment.slug);
     let screen = FormScreen::new(title, "your request", form, move |form| {
@@ -81,10 +82,6 @@ pub fn request_status(assignment: &v1::Assignment) -> Option<String> {
         state => state != v1::TimeRequestState::Withdrawn,
     };
     is_news.then(|| extension_request::describe(request))
-}
-
-fn is_pending(assignment: &v1::Assignment) -> bool {
-    pending_request(assignment).is_some()
 }
 
 fn pending_request(assignment: &v1::Assignment) -> Option<&v1::TimeRequest> {

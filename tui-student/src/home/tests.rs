@@ -171,7 +171,7 @@ fn saved_assignment_is_shown_offline() {
 
 #[test]
 fn failed_tab_reloads_after_outage() {
-    let mut harness = open(Course::materials("cs101"));
+    let mut harness = open(Course::on_tab("cs101", "Materials"));
     harness.link(Link::Down { reason: "gone".into() });
     harness.serve(&mut ServerMode::Failing);
     harness.assert_shows("Could not load");
@@ -184,7 +184,7 @@ fn failed_tab_reloads_after_outage() {
 #[test]
 fn short_outage_reloads_only_after_a_failed_call() {
     for (mut mode, expected_reload) in [(ServerMode::Ready, false), (ServerMode::Failing, true)] {
-        let mut harness = open(Course::materials("cs101"));
+        let mut harness = open(Course::on_tab("cs101", "Materials"));
         harness.serve(&mut mode);
         harness.link(Link::Retrying { since: std::time::Instant::now(), reason: "no leader".into() });
         harness.advance_time(2_000);

@@ -78,31 +78,16 @@ impl Query for WeakestTopic {
     }
 }
 
-/// The style that the student chose for the tutor's answers in the course with this slug.
+/// The student's style for the tutor's answers in the course with this slug, and whether it has questions to practise.
 #[derive(Clone, Debug, PartialEq)]
-pub struct ChosenStyle(pub String);
+pub struct PracticeSettings(pub String);
 
-impl Query for ChosenStyle {
-    type Output = v1::ExplanationStyle;
+impl Query for PracticeSettings {
+    type Output = v1::ListMasteryResponse;
     const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        let request = v1::ListMasteryRequest { course: self.0.clone(), page_size: 1, ..Default::default() };
-        Ok(session.call(request).await?.chosen_style())
-    }
-}
-
-/// Whether the course with this slug has questions to practise now.
-#[derive(Clone, Debug, PartialEq)]
-pub struct HasPractice(pub String);
-
-impl Query for HasPractice {
-    type Output = bool;
-    const EVENTS: &[EventKind] = &[];
-
-    async fn run(&self, session: &Session) -> Result<bool> {
-        let request = v1::ListMasteryRequest { course: self.0.clone(), page_size: 1, ..Default::default() };
-        Ok(!session.call(request).await?.no_practice)
+        session.call(v1::ListMasteryRequest { course: self.0.clone(), page_size: 1, ..Default::default() }).await
     }
 }
 

@@ -116,27 +116,18 @@ impl Screen<Student> for FilesScreen {
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
-        let handled = match *action {
-            CONFIRM_FILES => {
-                self.finish_with_chosen(cx);
-                true
-            }
-            CONFIRM_DIRECTORY => {
-                self.finish_with(vec![self.picker.chosen_dir()], cx);
-                true
-            }
-            REFRESH => {
-                self.picker.refresh();
-                true
-            }
+        let mut handled = true;
+        match *action {
+            CONFIRM_FILES => self.finish_with_chosen(cx),
+            CONFIRM_DIRECTORY => self.finish_with(vec![self.picker.chosen_dir()], cx),
+            REFRESH => self.picker.refresh(),
             OPEN => {
                 if !self.picker.act(action) {
                     self.finish_with_chosen(cx);
                 }
-                true
             }
-            _ => self.picker.act(action),
-        };
+            _ => handled = self.picker.act(action),
+        }
         self.request_listing(cx);
         handled
     }

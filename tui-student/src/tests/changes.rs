@@ -136,7 +136,7 @@ fn extension_reaches_open_editor() {
 
 #[test]
 fn grade_posted_behind_hidden_home_is_marked_read() {
-    let mut harness = loaded(Course::on_tab("cs101", 4));
+    let mut harness = loaded(Course::on_tab("cs101", "Grades"));
     send(&mut harness, EventKind::Grade, 0);
     harness.keys("enter");
     let item = v1::UnreadItem {

@@ -45,7 +45,7 @@ fn panels_keep_their_numbers() {
 fn final_grade_appears_when_term_ends() {
     let term = Some(v1::Term { ends_at_ms: Some(NOW_MS + 1), ..Default::default() });
     let model = model(v1::HomeCourse { term, ..Default::default() }, Vec::new());
-    let mut harness = Harness::new(model, Course::on_tab("cs101", 4), NOW_MS);
+    let mut harness = Harness::new(model, Course::on_tab("cs101", "Grades"), NOW_MS);
     settle(&mut harness);
     harness.assert_hides("Final grade");
     press(&mut harness, "= 1 enter");

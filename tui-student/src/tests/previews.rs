@@ -11,7 +11,7 @@ use crate::courses::AssignmentList;
 #[test]
 fn every_course_tab_has_a_preview() {
     let previews: [&str; TITLES.len()] = ["accepts", "╭ ", "messages", "╭ ", "╭ "];
-    for (tab, expected) in previews.into_iter().enumerate() {
+    for (tab, expected) in TITLES.into_iter().zip(previews) {
         let mut harness = loaded(Course::on_tab("cs101", tab));
         harness.check_preview(&mut ServerMode::Ready, expected);
     }

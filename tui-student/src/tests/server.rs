@@ -32,7 +32,7 @@ use crate::courses::{AssignmentDetails, AssignmentList, CourseDetails, SavedAssi
 use crate::drafts::{DraftRevisions, DraftVersion};
 use crate::grades::{CourseGrade, Explanation, Grades, MyGrades, Regrades};
 use crate::home::HomeData;
-use crate::practice::{ChosenStyle, HasPractice, NextQuestion, Passage, Plan, Topics, WeakestTopic};
+use crate::practice::{NextQuestion, Passage, Plan, PracticeSettings, Topics, WeakestTopic};
 use crate::quizzes::{QuizAttempt, QuizOverview};
 use crate::ssh_keys::SshKeys;
 use crate::submissions::lost::LostWork;
@@ -169,11 +169,10 @@ fn student_answers(mode: ServerMode, call: &mut Call<'_>) {
         let sitting = sitting.filter(|_| mode == ServerMode::Ready && *name == quizzes::tests::place());
         Status { assignment, sitting, timed_out: false, now_ms: NOW_MS }
     });
-    call.query(|_: &HasPractice| true);
+    call.query(|_: &PracticeSettings| v1::ListMasteryResponse::default());
     call.query(|_: &WeakestTopic| None);
     call.query(|_: &Plan| sample(mode, practice::tests::plan));
     call.query(|_: &Topics| sample(mode, practice::tests::topics));
-    call.query(|_: &ChosenStyle| v1::ExplanationStyle::Unspecified);
     call.change(|it: &v1::SetExplanationStyleRequest| v1::SetExplanationStyleResponse { style: it.style });
     call.query(|_: &NextQuestion| sample(mode, practice::tests::question));
     call.query(|_: &Passage| sample(mode, || Some(practice::tests::passage())));

@@ -211,11 +211,6 @@ pub fn is_done(mine: &v1::MySubmissionState) -> bool {
     mine.submitted_at_ms.is_some() || mine.score.is_some() || mine.excused
 }
 
-/// Describes the student's late penalty for an assignment. Returns `None` if there is no penalty.
-pub fn late_penalty(assignment: &v1::Assignment) -> Option<String> {
-    lectern_frontend::features::deadlines::late_rule::describe_for_student(assignment)
-}
-
 /// Returns a label that says whether an attempt was on time, and how many late days it used.
 pub fn timeliness(submission: &v1::Submission, ctx: &RenderContext) -> Span<'static> {
     let style = if submission.late { ctx.theme.warn } else { ctx.theme.good };

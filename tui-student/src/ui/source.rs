@@ -43,12 +43,9 @@ impl Document {
     pub fn all(submission: &v1::Submission) -> Vec<Self> {
         let text = Source::of_text(submission);
         let text = (!submission.text.is_empty() || !text.comments.is_empty()).then_some(Self::Text(text));
-        text.into_iter().chain(submission.files.iter().map(|file| Self::of_file(file, submission))).collect()
-    }
-
-    /// Returns one file of an attempt.
-    pub fn of_file(file: &v1::FileRef, submission: &v1::Submission) -> Self {
-        Self::File(file.clone(), comments_on(submission, &file.file_id))
+        let files =
+            submission.files.iter().map(|file| Self::File(file.clone(), comments_on(submission, &file.file_id)));
+        text.into_iter().chain(files).collect()
     }
 
     /// Returns the file's name, or the word "text" for a text submission.

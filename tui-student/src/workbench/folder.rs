@@ -1,4 +1,4 @@
-//! The steps on an assignment's working folder: creating it, watching it, and running the public tests on it.
+//! Watches an assignment's working folder, and finds the files to submit from it.
 //!
 //! The folder is polled, because file notifications miss changes on NFS and on WSL's Windows drives.
 
@@ -6,12 +6,8 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant, SystemTime};
 
 use lectern_client::{LocalFile, declare, walk_directory};
-use lectern_frontend::features::checks::public_tests;
-use lectern_frontend::features::checks::public_tests::Run;
-use lectern_frontend::features::checks::remote_tests::RemoteRun;
-use lectern_frontend::features::coursework::starter_update::{self, Missing, Report};
-use lectern_frontend::features::coursework::{assignment, folder, starter, transfer};
-use lectern_frontend::session::{Error, Result, Session};
+use lectern_frontend::features::coursework::{folder, starter};
+use lectern_frontend::session::{Error, Result};
 use lectern_proto::v1;
 
 use crate::app::model::AssignmentRef;
@@ -42,24 +38,6 @@ pub struct FolderWork {
     pub paths: Vec<PathBuf>,
     /// The names of the junk and the ignored files that `paths` doesn't cover.
     pub left_out: Vec<String>,
-}
-
-/// Creates a working folder in `parent`.
-pub async fn start(parent: &Path, assignment_ref: &AssignmentRef, session: &Session) -> Result<PathBuf> {
-    let details = assignment::get(assignment_ref, session).await?;
-    let path = parent.join(transfer::local_name(&details.slug));
-    starter_update::update(&path, assignment_ref, &details, Missing::FromSubmission, session).await?;
-    Ok(path)
-}
-
-/// Gets the staff's changes to the starter files into a working folder.
-pub async fn update(path: &Path, assignment_ref: &AssignmentRef, session: &Session) -> Result<Report> {
-    let details = assignment::get(assignment_ref, session).await?;
-    // A folder that the student has moved or deleted must not come back.
-    if starter::at(path, assignment_ref)?.is_none() {
-        return Ok(Report::default());
-    }
-    starter_update::update(path, assignment_ref, &details, Missing::Leave, session).await
 }
 
 /// Waits until the folder's files differ from `known`, then returns them. Doesn't wait if `known` is `None`.
@@ -94,7 +72,7 @@ fn list(path: &Path) -> Result<Vec<WorkFile>> {
 
 /// Returns the files that would be submitted from a working folder, and whether they would be submitted as one
 /// directory rather than as separate files.
-async fn work_files(path: &Path, assignment_ref: &AssignmentRef) -> Result<(Vec<LocalFile>, bool)> {
+pub async fn work_files(path: &Path, assignment_ref: &AssignmentRef) -> Result<(Vec<LocalFile>, bool)> {
     let (path, assignment_ref) = (path.to_owned(), assignment_ref.clone());
     in_background(move || {
         let gone = || Error::local_file(format!("{} is no longer the folder for {assignment_ref}", path.display()));
@@ -136,32 +114,6 @@ fn left_out_names(path: &Path) -> Result<Vec<String>> {
 pub async fn digests(path: &Path, assignment_ref: &AssignmentRef) -> Result<Vec<v1::FileDeclaration>> {
     let (files, _) = work_files(path, assignment_ref).await?;
     declare(&files, &|_| {}).await
-}
-
-/// Runs the public tests on a working folder.
-pub async fn test(
-    path: &Path,
-    assignment_ref: &AssignmentRef,
-    allow_setup: bool,
-    session: &Session,
-) -> Result<v1::Check> {
-    if !public_tests::can_run_here() {
-        public_tests::find(assignment_ref, session).await?;
-        return Err(Error::environment("they need Linux"));
-    }
-    let (files, _) = work_files(path, assignment_ref).await?;
-    let run = Run::prepare(assignment_ref, files, allow_setup, session).await?;
-    run.require_no_image()?;
-
-    let mut found = run.result().await?;
-    public_tests::add_answers(&mut found, assignment_ref, session).await;
-    Ok(found)
-}
-
-/// Sends a working folder's files to the cluster, which runs the public tests on them.
-pub async fn test_remotely(path: &Path, assignment_ref: &AssignmentRef, session: &Session) -> Result<v1::PublicRun> {
-    let (files, _) = work_files(path, assignment_ref).await?;
-    RemoteRun::begin(assignment_ref, files, session).await?.finish(session, |_| {}).await
 }
 
 #[cfg(test)]

@@ -12,8 +12,10 @@ pub mod tests;
 use std::path::PathBuf;
 
 pub use folder::{FolderWork, WorkFile};
-use lectern_frontend::features::coursework::starter;
-use lectern_frontend::features::coursework::starter_update::{self, Report};
+use lectern_frontend::features::checks::public_tests::{self, Run};
+use lectern_frontend::features::checks::remote_tests::RemoteRun;
+use lectern_frontend::features::coursework::starter_update::{self, Missing, Report};
+use lectern_frontend::features::coursework::{assignment, starter, transfer};
 use lectern_frontend::session::{Change, Error, Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
@@ -46,7 +48,10 @@ impl Change for StartFolder {
 
     async fn apply(self, session: &Session) -> Result<Self::Output> {
         let parent = self.parent.map_or_else(std::env::current_dir, Ok).map_err(|error| Error::io(".", error))?;
-        folder::start(&parent, &self.assignment_ref, session).await
+        let details = assignment::get(&self.assignment_ref, session).await?;
+        let path = parent.join(transfer::local_name(&details.slug));
+        starter_update::update(&path, &self.assignment_ref, &details, Missing::FromSubmission, session).await?;
+        Ok(path)
     }
 }
 
@@ -63,7 +68,13 @@ impl Query for UpdateStarter {
     }
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        folder::update(&self.1, &self.0, session).await
+        let Self(name, path) = self;
+        let details = assignment::get(name, session).await?;
+        // A folder that the student has moved or deleted must not come back.
+        if starter::at(path, name)?.is_none() {
+            return Ok(Report::default());
+        }
+        starter_update::update(path, name, &details, Missing::Leave, session).await
     }
 }
 
@@ -140,7 +151,18 @@ impl Query for LocalTests {
     const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        folder::test(&self.folder, &self.assignment_ref, self.allow_setup, session).await
+        let name = &self.assignment_ref;
+        if !public_tests::can_run_here() {
+            public_tests::find(name, session).await?;
+            return Err(Error::environment("they need Linux"));
+        }
+        let (files, _) = folder::work_files(&self.folder, name).await?;
+        let run = Run::prepare(name, files, self.allow_setup, session).await?;
+        run.require_no_image()?;
+
+        let mut found = run.result().await?;
+        public_tests::add_answers(&mut found, name, session).await;
+        Ok(found)
     }
 }
 
@@ -153,6 +175,8 @@ impl Query for RemoteTests {
     const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
-        folder::test_remotely(&self.1, &self.0, session).await
+        let Self(name, path) = self;
+        let (files, _) = folder::work_files(path, name).await?;
+        RemoteRun::begin(name, files, session).await?.finish(session, |_| {}).await
     }
 }

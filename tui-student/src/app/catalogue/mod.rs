@@ -18,7 +18,7 @@ use lectern_tui_kit::shared::{account, material};
 pub use shell_only::SHELL_ONLY;
 pub use signposts::SIGNPOSTS;
 
-use crate::app::course_screen::{Course, TITLES};
+use crate::app::course_screen::Course;
 use crate::app::model::Model;
 use crate::app::places::{QUIZ, TEAM_WORK};
 use crate::app::program::Student;
@@ -358,7 +358,7 @@ fn open_assignment(selection: &Selection, cx: &mut Cx<'_>) {
 }
 
 fn open_tab(selection: &Selection, title: &str, cx: &mut Cx<'_>) {
-    cx.push(Course::on_tab(&selection.course, TITLES.iter().position(|it| *it == title).unwrap_or(0)));
+    cx.push(Course::on_tab(&selection.course, title));
 }
 
 fn unless_files_are_refused(selection: &Selection, model: &Model) -> Option<String> {

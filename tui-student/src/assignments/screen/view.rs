@@ -1,7 +1,7 @@
 //! Draws the assignment screen: the header with its dates and status, the description, and the list.
 
 use lectern_frontend::features::coursework::timed;
-use lectern_frontend::features::deadlines::earn_back;
+use lectern_frontend::features::deadlines::{earn_back, late_rule};
 use lectern_proto::v1;
 use lectern_tui_kit::overflow::AtMost as _;
 use lectern_tui_kit::render_context::{Canvas, RenderContext, is_short, padded};
@@ -63,7 +63,7 @@ impl AssignmentScreen {
             None => vec![Span::raw(ctx.key_hint(&format!("press {START} to open the workbench")))],
         };
         lines.extend(lay_out(time));
-        if let Some(cost) = labels::late_penalty(assignment) {
+        if let Some(cost) = late_rule::describe_for_student(assignment) {
             lines.extend(text::wrapped(&format!("late: {cost}"), area.width, theme.dim).at_most(max_lines, ctx));
         }
         if let Some(admission) = &assignment.admission {
@@ -73,7 +73,7 @@ impl AssignmentScreen {
             );
             lines.extend(text::wrapped(&label, area.width, style).at_most(max_lines, ctx));
         }
-        for notice in lectern_frontend::features::deadlines::late_rule::retake_notice(assignment)
+        for notice in late_rule::retake_notice(assignment)
             .into_iter()
             .chain(earn_back::status(assignment, ctx.now_ms, |at_ms| ctx.time(at_ms)))
             .chain(extensions::screen::request_status(assignment))
@@ -95,7 +95,7 @@ impl AssignmentScreen {
                     ctx.key_hint(&format!("This is team work ({}). Press {TEAM} to join a team.", assignment.team_set))
                 }
             };
-            lines.push(Line::styled(team_line.clone(), theme.info));
+            lines.push(Line::styled(team_line, theme.info));
         }
         lines
     }

@@ -11,7 +11,7 @@ use lectern_tui_kit::text::width;
 use serde_json::json;
 
 use super::{describe_focus, file_text};
-use crate::checks::args::TraceArgs;
+use crate::checks::args::FailedTestArgs;
 use crate::checks::why::FailedResult;
 
 /// The widest code that has its effects beside it. Longer lines have them below.
@@ -19,15 +19,12 @@ const MAX_CODE_WIDTH: usize = 44;
 /// The number of nested calls that are told apart by their indentation.
 const MAX_INDENTED_CALLS: usize = 8;
 
-pub async fn run(args: TraceArgs, session: &Session) -> Result<()> {
-    let TraceArgs { assignment, test, attempt } = &args;
-    let Some(failed) = FailedResult::find(assignment, *attempt, test.as_deref(), "trace", session).await? else {
-        return Ok(());
-    };
+pub async fn run(args: FailedTestArgs, session: &Session) -> Result<()> {
+    let Some(failed) = FailedResult::find(&args, "trace", session).await? else { return Ok(()) };
 
     let spinner = Spinner::new(session.is_json());
     spinner.set_message("Tracing");
-    let traced = failed.trace(assignment, Duration::MAX, session).await;
+    let traced = failed.trace(&args.assignment, Duration::MAX, session).await;
     spinner.finish();
 
     let mut value = json!({ "attempt": failed.attempt, "test": failed.test.name, "trace": traced.trace.as_ref().ok() });

@@ -168,7 +168,7 @@ impl Shown<'_> {
         }
 
         let title = if frame.name.is_empty() { "Variables".into() } else { format!("Variables of {}", frame.name) };
-        (title.clone(), lines)
+        (title, lines)
     }
 
     fn output_lines(&self, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {

@@ -29,7 +29,7 @@ use lectern_tui_kit::shared::courses::CourseRow;
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen, open_announcement};
 use lectern_tui_kit::widgets::table::Table;
 use lectern_tui_kit::widgets::{Outcome, Part};
-use lectern_tui_kit::{placeholders, shared, text};
+use lectern_tui_kit::{shared, text};
 use ratatui::layout::{Position, Rect};
 use tables::{CourseEntry, courses_table, grades_table, unread_table};
 use task::Task;
@@ -48,6 +48,7 @@ use crate::quizzes::screen::sheet;
 use crate::quizzes::screen::view::timer_changes_at;
 use crate::submissions::lost::LostWork;
 use crate::ui::keys::{HELP_QUEUE, TESTS};
+use crate::ui::show_failure;
 
 /// Moving the focus forward by this many sections is the same as moving it back by one, because the focus wraps around.
 const STEP_BACK: usize = Section::ALL.len() - 1;
@@ -402,9 +403,7 @@ impl Home {
                     cx.run(Effect::ForgetHome { username: cx.model.account.username.clone() });
                     account::finish_sign_out(signed_out, cx);
                 }
-                Err(failure) => {
-                    cx.toast(Tone::Bad, format!("Not signed out: {}", placeholders::failure_message(&failure)));
-                }
+                Err(failure) => show_failure(&failure, "Not signed out", cx),
             },
             Message::Shared(shared::Message::Account(account::Message::InvitationAnswered(answer))) => {
                 if self.invitation_reply.finish(request, answer, cx) {

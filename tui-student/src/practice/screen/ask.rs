@@ -7,6 +7,7 @@ use lectern_proto::v1;
 use lectern_proto::v1::Answer;
 use lectern_tui_kit::action::{Action, BACK, BOTTOM, DOWN, PAGE_DOWN, PAGE_UP, TOP, UP};
 use lectern_tui_kit::operation::Ticket;
+use lectern_tui_kit::quiz;
 use lectern_tui_kit::quiz::actions::{OPTIONS, SCROLL_DOWN, SCROLL_UP};
 use lectern_tui_kit::quiz::question_view::instruction_for;
 use lectern_tui_kit::quiz::scroll::QuestionScroll;
@@ -18,7 +19,6 @@ use lectern_tui_kit::subject::Subject;
 use lectern_tui_kit::widgets::line::LineInput;
 use lectern_tui_kit::widgets::scroll::Scroll;
 use lectern_tui_kit::widgets::{Outcome, Part};
-use lectern_tui_kit::{placeholders, quiz};
 use ratatui::layout::Rect;
 
 use crate::app::model::Model;
@@ -29,6 +29,7 @@ use crate::practice::keys::{
 };
 use crate::practice::{NextQuestion, Passage, Plan};
 use crate::quizzes::screen::sheet::{is_answered, is_complete, is_typed, pick_option};
+use crate::ui::show_failure;
 
 /// A short answer can't explain more.
 const MAX_MISSES_IN_CHAT: usize = 3;
@@ -287,10 +288,6 @@ impl PracticeScreen {
             Outcome::Changed | Outcome::Ignored => {}
         }
     }
-}
-
-fn show_failure(failure: &Failure, prefix: &str, cx: &mut Cx<'_, Student>) {
-    cx.toast(Tone::Bad, format!("{prefix}: {}", placeholders::failure_message(failure)));
 }
 
 impl Screen<Student> for PracticeScreen {

@@ -24,14 +24,15 @@ use ratatui::text::Line;
 use crate::app::Rows;
 use crate::app::program::Student;
 use crate::practice::keys::{MASTERY_SCOPE, PRACTISE_ANY, TUTOR_STYLE};
-use crate::practice::{ChosenStyle, Plan};
+use crate::practice::{Plan, PracticeSettings};
 
 /// Lists a course's topics with the student's mastery level in each.
+#[derive(Default)]
 pub struct Mastery {
     course: String,
     /// The style that the student chose for the tutor's answers, once it is loaded.
     style: Option<ExplanationStyle>,
-    chosen_style: Ticket<ExplanationStyle>,
+    settings: Ticket<v1::ListMasteryResponse>,
     style_change: Ticket<v1::SetExplanationStyleResponse>,
     /// True once the first list has arrived, and the next topic has been selected.
     has_selected: bool,
@@ -39,13 +40,7 @@ pub struct Mastery {
 
 impl Mastery {
     pub fn new(course: &str) -> Self {
-        Self {
-            course: course.into(),
-            style: None,
-            chosen_style: Ticket::default(),
-            style_change: Ticket::default(),
-            has_selected: false,
-        }
+        Self { course: course.into(), ..Self::default() }
     }
 
     fn choose_next_style(&mut self, cx: &mut Cx<'_, Student>) {
@@ -79,7 +74,7 @@ impl Listing<Student> for Mastery {
     }
 
     fn opened(&mut self, cx: &mut Cx<'_, Student>) {
-        self.chosen_style = cx.fetch(ChosenStyle(self.course.clone()));
+        self.settings = cx.fetch(PracticeSettings(self.course.clone()));
     }
 
     fn answered(&mut self, rows: &mut Rows<Self>, cx: &mut Cx<'_, Student>) {
@@ -89,7 +84,9 @@ impl Listing<Student> for Mastery {
             rows.table_mut().select_key(&next.unwrap_or_default());
         }
 
-        self.style = self.style.or(self.chosen_style.take().and_then(Result::ok));
+        if let Some(Ok(settings)) = self.settings.take() {
+            self.style.get_or_insert(settings.chosen_style());
+        }
         match self.style_change.take() {
             Some(Ok(set)) => self.style = Some(set.style()),
             Some(Err(failure)) => cx.toast(Tone::Bad, failure.sentence()),

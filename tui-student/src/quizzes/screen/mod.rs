@@ -12,7 +12,7 @@ use lectern_tui_kit::mutation::Mutation;
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext, is_short};
-use lectern_tui_kit::screen::{About, Confirm, Cx, Event, Screen, Tone, UserInput};
+use lectern_tui_kit::screen::{About, Confirm, Cx, Event, Screen, UserInput};
 use lectern_tui_kit::subject::Subject;
 use lectern_tui_kit::widgets::line::LineInput;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -31,7 +31,7 @@ use crate::extensions::screen as more_time;
 use crate::quizzes::QuizOverview;
 use crate::quizzes::keys::{QUIZ_SCOPE, START_ATTEMPT};
 use crate::ui::keys::MORE_TIME;
-use crate::ui::{header, labels};
+use crate::ui::{header, labels, show_failure};
 
 /// Shows a quiz's rules and the student's attempts, and lets the student start or continue an attempt.
 pub struct QuizScreen {
@@ -166,7 +166,7 @@ impl QuizScreen {
             cx.set_cluster_time(begun.now_ms);
             cx.push(QuizAttemptScreen::started(self.assignment_ref.clone(), begun));
         } else if let Some(failure) = self.start_request.failure() {
-            cx.toast(Tone::Bad, format!("Not started: {}", placeholders::failure_message(failure)));
+            show_failure(failure, "Not started", cx);
             cx.model.sittings.starting = None;
 
             // The attempt may have started all the same, and its event was ignored.

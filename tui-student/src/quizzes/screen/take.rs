@@ -38,11 +38,13 @@ use crate::quizzes::answers::{AnswerRequest, AttemptRef};
 use crate::quizzes::keys::TAKE_QUIZ_SCOPE;
 use crate::quizzes::not_numbers;
 use crate::ui::echoes::Echoes;
+use crate::ui::show_failure;
 
 /// The maximum delay before typed text is saved, even if the student keeps typing.
 const AUTOSAVE_MS: u64 = 1_500;
 
 /// The screen for taking or reviewing one quiz attempt.
+#[derive(Default)]
 pub struct QuizAttemptScreen {
     assignment_ref: AssignmentRef,
     number: u32,
@@ -76,27 +78,8 @@ pub struct QuizAttemptScreen {
 
 impl QuizAttemptScreen {
     pub fn new(assignment_ref: AssignmentRef, number: u32) -> Self {
-        Self {
-            echoes: Echoes::default(),
-            held_events: Vec::new(),
-            loaded: Live::new(QuizAttempt(assignment_ref.clone(), number)),
-            assignment_ref,
-            number,
-            attempt: None,
-            sheet: Sheet::default(),
-            question_index: 0,
-            cursor: 0,
-            partial_order: None,
-            input: None,
-            scroll: QuestionScroll::default(),
-            save_error: None,
-            autosave_timer: None,
-            finish_prompt: None,
-            clear_prompt: None,
-            finish_request: Mutation::default(),
-            waits_to_finish: false,
-            has_asked_to_finish: false,
-        }
+        let loaded = Live::new(QuizAttempt(assignment_ref.clone(), number));
+        Self { assignment_ref, number, loaded, ..Self::default() }
     }
 
     /// Creates the screen for an attempt that has just started. Its first read already covers the event about that.
@@ -418,7 +401,7 @@ impl QuizAttemptScreen {
                 }
                 None => {
                     if let Some(failure) = self.finish_request.failure() {
-                        cx.toast(Tone::Bad, format!("Not submitted: {}", placeholders::failure_message(failure)));
+                        show_failure(failure, "Not submitted", cx);
                     }
                 }
             },

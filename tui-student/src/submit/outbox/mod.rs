@@ -7,7 +7,7 @@ pub mod screen;
 use std::time::Duration;
 
 use lectern_client::outbox::{self as work, Outbox, is_cluster_unavailable};
-use lectern_client::{NewSubmission, Reason};
+use lectern_client::{NewSubmission, Reason, SubmitOutcome};
 use lectern_frontend::session::{Change, Error, Query, Session};
 use lectern_proto::v1::EventKind;
 use lectern_tui_kit::program::{RETRY_DELAY, Reply};
@@ -115,14 +115,19 @@ pub async fn send_one(
 ) -> Result<SubmitResult, Failure> {
     let outbox = outbox_of(session, username);
     let item = outbox.find(id).and_then(|item| outbox.requeue(&item)).map_err(Failure::from)?;
-    let sent = match send_earlier(session, &outbox, &item.to_submission(), Some(&item)).await {
-        Ok(()) => outbox.send(session.client(), &item, &|_| {}).await,
-        Err(error) => Err(error),
-    };
-    match check_auth(sent, reply).await? {
+    match check_auth(send_in_order(session, &outbox, &item).await, reply).await? {
         Some(response) => finish_submission(response, session).await,
         None => Err(Failure::local("it is being sent from another window")),
     }
+}
+
+async fn send_in_order(
+    session: &Session,
+    outbox: &Outbox,
+    item: &work::Queued,
+) -> Result<Option<SubmitOutcome>, Error> {
+    send_earlier(session, outbox, &item.to_submission(), Some(item)).await?;
+    outbox.send(session.client(), item, &|_| {}).await
 }
 
 fn assignment_of(item: &work::Queued) -> AssignmentRef {
@@ -206,11 +211,7 @@ async fn send_until_answered(
     loop {
         // If the user resubmitted this item in the meantime, it has moved to the end of the queue. First send the items
         // that are now ahead of it.
-        let sent = match send_earlier(session, outbox, &item.to_submission(), Some(item)).await {
-            Ok(()) => outbox.send(session.client(), item, &|_| {}).await,
-            Err(error) => Err(error),
-        };
-        match check_auth(sent, reply).await {
+        match check_auth(send_in_order(session, outbox, item).await, reply).await {
             Ok(response) => return Some(finish_submission(response?, session).await),
             Err(failure) if failure.transient => tokio::time::sleep(RETRY_DELAY).await,
             Err(failure) => return Some(Err(failure)),

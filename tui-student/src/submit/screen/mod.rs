@@ -29,14 +29,16 @@ use crate::submissions;
 use crate::submit::files::{AfterPick, FilesScreen};
 use crate::submit::sending::{PickedFile, PickedFiles, Progress, SubmitRequest, SubmitResult};
 use crate::ui::keys::COPY;
-use crate::ui::labels;
+use crate::ui::{labels, show_failure};
 
 /// Shown when work is queued while the student's time runs.
 const QUEUED_IN_EXAM: &str =
     "Queued, NOT submitted. Keep working, and keep this app open: it sends your work when the server is back.";
 
+#[derive(Default)]
 enum Stage {
     /// The student is reviewing the work before sending it.
+    #[default]
     Review,
     Sending {
         request: RequestId,
@@ -48,9 +50,10 @@ enum Stage {
     Done(SubmitResult),
 }
 
-#[derive(PartialEq, Eq)]
+#[derive(Default, PartialEq, Eq)]
 enum Source {
     /// The student chose them.
+    #[default]
     Picker,
     /// They are whatever the working folder holds, except for the names in `left_out`.
     WorkingFolder { left_out: Vec<String> },
@@ -71,6 +74,7 @@ impl Unaccepted {
     }
 }
 
+#[derive(Default)]
 pub struct SubmitScreen {
     assignment_ref: AssignmentRef,
     text: String,
@@ -100,24 +104,7 @@ pub struct SubmitScreen {
 impl SubmitScreen {
     /// Creates the screen. `text` may be empty, and `paths` holds either files or a single directory.
     pub fn new(assignment_ref: AssignmentRef, text: String, paths: Vec<PathBuf>) -> Self {
-        Self {
-            assignment_ref,
-            text,
-            paths,
-            source: Source::Picker,
-            scan: Remote::default(),
-            unaccepted: Unaccepted::default(),
-            note: LineInput::default(),
-            editing_note: false,
-            stage: Stage::Review,
-            failure: None,
-            progress_save_error: None,
-            submit_prompt: RequestId::default(),
-            draft_request: None,
-            submit_after_scan: false,
-            with_junk: false,
-            test_warning: None,
-        }
+        Self { assignment_ref, text, paths, ..Self::default() }
     }
 
     /// Adds a warning about the files' test results to the review.
@@ -366,7 +353,7 @@ impl SubmitScreen {
                     Err(failure) => {
                         let how =
                             if self.text.is_empty() { "is not submitted" } else { "on this machine will be submitted" };
-                        cx.toast(Tone::Bad, format!("The draft {how}: {}", placeholders::failure_message(&failure)));
+                        show_failure(&failure, &format!("The draft {how}"), cx);
                     }
                 }
             }

@@ -25,8 +25,7 @@ type Piece<'a> = (&'a str, bool);
 
 /// Lays out a test's message in rows of `width` columns.
 pub fn lines(output: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
-    let output = output.to_owned();
-    let (hint, output) = split_hint(&output);
+    let (hint, output) = split_hint(output);
     let mut page = Page { lines: Vec::new(), width: usize::from(width).saturating_sub(LABEL_WIDTH).max(1), ctx };
     let comparison = Comparison::parse(output).or_else(|| output.lines().find_map(|line| assertion(line, output)));
     if let Some(comparison) = &comparison {

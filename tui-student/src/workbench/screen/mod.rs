@@ -21,7 +21,6 @@ use lectern_frontend::session::guest;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BACK, DOWN, READER_PAGE_DOWN, READER_PAGE_UP, REFRESH, UP, panel_index};
 use lectern_tui_kit::operation::{Job, Live, LiveData, Ticket};
-use lectern_tui_kit::placeholders::failure_message;
 use lectern_tui_kit::program::{KitAnswer, concerns};
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::Canvas;
@@ -49,8 +48,8 @@ use crate::exam_questions::{self};
 use crate::exams::keys::FINISH_EXAM;
 use crate::submit::screen::SubmitScreen;
 use crate::ui::keys::{HELP_QUEUE, NEXT_PANEL, START};
-use crate::ui::labels;
 use crate::ui::source::{Document, SourceView};
+use crate::ui::{labels, show_failure};
 use crate::workbench::keys::{EDIT_FILE, NEW_FILE, RUN_ON_SERVER, SUBMIT_FOLDER, SWITCH_RESULTS, WHY, WORKBENCH_SCOPE};
 use crate::workbench::{
     FolderChange, FolderPaths, FolderWork, LocalTests, RemoteTests, StartFolder, WorkFile, WorkingFolder,
@@ -271,7 +270,7 @@ impl Workbench {
     fn server_ran(&mut self, result: Result<v1::PublicRun, Failure>, cx: &mut Cx<'_, Student>) {
         self.prefers_folder |= result.is_ok();
         if let Err(failure) = &result {
-            cx.toast(Tone::Bad, format!("The tests did not run: {}", failure_message(failure)));
+            show_failure(failure, "The tests did not run", cx);
         }
         self.server.latest = result.ok();
     }
@@ -290,7 +289,7 @@ impl Workbench {
             }
             (Ok(_), None) => {}
             (Err(failure), _) => {
-                cx.toast(Tone::Bad, format!("Could not read your folder: {}", failure_message(&failure)));
+                show_failure(&failure, "Could not read your folder", cx);
                 (self.folder, self.focus) = (None, Panel::Tests);
             }
         }
@@ -447,7 +446,7 @@ impl Workbench {
                 let review = SubmitScreen::for_working_folder(self.assignment_ref.clone(), work.paths, work.left_out);
                 cx.push(review.with_test_warning(self.test_warning()));
             }
-            Some(Err(failure)) => cx.toast(Tone::Bad, format!("Nothing was submitted: {}", failure_message(&failure))),
+            Some(Err(failure)) => show_failure(&failure, "Nothing was submitted", cx),
             None => {}
         }
         self.tests_ran(cx);
