@@ -1,7 +1,7 @@
 //! The demo's background programs besides the nodes: the tutor, the runner, and the rest of a first build.
 
 use std::fs;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
 
@@ -10,7 +10,7 @@ use serde::Deserialize;
 use super::{Account, Demo};
 use crate::cluster::Cluster;
 use crate::daemon::Daemon;
-use crate::error::{At as _, Error, Result};
+use crate::error::{Error, Result};
 use crate::output::say;
 use crate::program::Run as _;
 use crate::{files, wait};
@@ -104,11 +104,7 @@ impl Demo<'_> {
             files::write(&token, &created.token)?;
         }
         let config = self.tutor_config();
-        let mut settings = if config.exists() {
-            files::read(&config)?.parse::<toml::Table>().at(&config)?
-        } else {
-            first_tutor_settings()
-        };
+        let mut settings = if config.exists() { read_settings(&config)? } else { first_tutor_settings() };
         // The nodes may get other ports at each start. The rest is the user's to change.
         settings.insert("nodes".into(), self.endpoints.clone().into());
         files::write(&config, &settings.to_string())?;
@@ -169,4 +165,8 @@ fn first_tutor_settings() -> toml::Table {
         [ollama]
         require_test = false
     }
+}
+
+fn read_settings(path: &Path) -> Result<toml::Table> {
+    files::read(path)?.parse().map_err(|error| Error::Failed(format!("{}: {error}", path.display())))
 }
