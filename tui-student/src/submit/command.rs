@@ -453,7 +453,7 @@ fn late_work_error(
     let reason = barred.or(unpaid).unwrap_or_else(|| format!("{assignment} is closed."));
     Error::PastLockDate(format!(
         "NOT submitted: {reason}\nYour work is kept as late-work request {}. Your instructor decides whether to \
-             accept it.",
+         accept it.",
         request.request_id
     ))
 }

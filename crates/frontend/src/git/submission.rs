@@ -84,7 +84,7 @@ pub async fn submit(push: &Push<'_>, connection: &Connection, session: &Session)
         }
         (None, Some(request)) => Err(Error::PastLockDate(format!(
             "it is too late for {assignment}. Your work is kept as late-work request {}, and your instructor \
-                 decides on it.",
+             decides on it.",
             request.request_id
         ))),
         (None, None) => Err(Error::internal("the server answered with neither a submission nor a request")),
