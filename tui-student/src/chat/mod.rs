@@ -7,7 +7,7 @@ mod dialogue;
 pub mod keys;
 mod quiz;
 #[cfg(test)]
-pub mod tests;
+mod tests;
 mod view;
 
 use std::ffi::OsString;

@@ -11,7 +11,6 @@ use lectern_tui_kit::shared::discussion;
 use lectern_tui_kit::shared::discussion::{Change, ChangeResult};
 use lectern_tui_kit::shared::material::ReaderScreen;
 
-use crate::app::effects::Effect;
 use crate::app::program::Student;
 use crate::assignments::screen::AssignmentScreen;
 use crate::checks::TestResults;
@@ -19,21 +18,10 @@ use crate::checks::trace::{self, TracedTest};
 use crate::practice;
 use crate::practice::NextQuestion;
 use crate::tests::pictures::{snapshot, snapshot_short};
-use crate::tests::tutor::{is_ask_tutor, load, message, thread, thread_effect, tutor_event, wrap_message};
+use crate::tests::tutor::{
+    change, finish_change, is_ask_tutor, load, message, new_thread, thread, thread_effect, tutor_event,
+};
 use crate::tests::{dark, fixtures, open, open_in, sample_assignment, settle};
-
-fn change(effect: &Effect) -> Option<&Change> {
-    if let discussion::Effect::Change { change, .. } = thread_effect(effect)? { Some(change) } else { None }
-}
-
-pub fn new_thread(harness: &Harness<Student>) -> v1::CreateThreadRequest {
-    let Some(Change::Ask(request)) = harness.effects().find_map(change) else { panic!("no question is sent") };
-    request.clone()
-}
-
-fn finish_change(harness: &mut Harness<Student>, result: Result<ChangeResult, Failure>) {
-    harness.reply(|effect| change(effect).is_some(), wrap_message(discussion::Message::Changed(result)));
-}
 
 /// Asks beside page 2 of a material, and lets the tutor answer.
 fn answered(ctx: RenderContext, practice: Option<v1::PractiseRequest>) -> Harness<Student> {

@@ -159,6 +159,10 @@ fn reopen_after_joining_team(team: Option<v1::DraftRevision>) -> Harness<Student
     reopen(local("Written alone.", 5, true), team)
 }
 
+fn team_draft(revision: u64, text: &str) -> v1::DraftRevision {
+    v1::DraftRevision { revision, text: text.into(), writer: Some(v1::PersonRef::default()), ..draft() }
+}
+
 #[test]
 fn solo_draft_is_saved_for_new_team() {
     let mut harness = reopen_after_joining_team(None);
@@ -174,13 +178,7 @@ fn solo_draft_is_saved_for_new_team() {
 
 #[test]
 fn undo_replaces_team_draft_with_solo_draft() {
-    let writer = Some(v1::PersonRef::default());
-    let mut harness = reopen_after_joining_team(Some(v1::DraftRevision {
-        revision: 2,
-        text: "The team's.".into(),
-        writer,
-        ..draft()
-    }));
+    let mut harness = reopen_after_joining_team(Some(team_draft(2, "The team's.")));
     harness.assert_shows("The team's.");
     harness.assert_shows("Press f2 to get back what you wrote.");
     harness.keys("alt-u");
@@ -189,9 +187,8 @@ fn undo_replaces_team_draft_with_solo_draft() {
 
 #[test]
 fn solo_draft_stays_available_after_joining_team() {
-    let writer = Some(v1::PersonRef::default());
-    let newer = v1::DraftRevision { revision: 9, base_revision: 8, text: "The team's.".into(), writer, ..draft() };
-    let mut harness = reopen_after_joining_team(Some(v1::DraftRevision { own_revision: 5, ..newer }));
+    let newer = v1::DraftRevision { base_revision: 8, own_revision: 5, ..team_draft(9, "The team's.") };
+    let mut harness = reopen_after_joining_team(Some(newer));
     harness.assert_shows("The team's.");
     harness.assert_shows("What you wrote alone is kept, too. Press ctrl-t to see it.");
     harness.keys("ctrl-t");
@@ -204,9 +201,7 @@ fn solo_draft_stays_available_after_joining_team() {
 /// as a separate revision.
 #[test]
 fn local_text_is_kept_separately_when_team_draft_is_restored() {
-    let writer = Some(v1::PersonRef::default());
-    let team = v1::DraftRevision { revision: 2, text: "The backup's.".into(), writer, ..draft() };
-    let mut harness = reopen(local("Lost there.", LOST_REVISION, true), Some(team));
+    let mut harness = reopen(local("Lost there.", LOST_REVISION, true), Some(team_draft(2, "The backup's.")));
     harness.assert_shows("Lost there.");
     assert_eq!(pending_saves(&harness), [("Lost there.".into(), 0)], "the local text is saved before it is replaced");
     harness.reply(is_save, saved_as(3, Some(2)));

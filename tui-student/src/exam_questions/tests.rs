@@ -4,19 +4,15 @@ use lectern_client::WatchItem;
 use lectern_frontend::features::messages::threads::ExamQuestions;
 use lectern_proto::v1::{self, EventKind};
 use lectern_test_kit::screens::Harness;
-use lectern_tui_kit::shared::{self, discussion};
 
-use crate::app::effects::Effect;
 use crate::app::program::Student;
 use crate::quizzes::screen::take::QuizAttemptScreen;
 use crate::quizzes::tests::place;
-use crate::tests::server::ServerMode;
-use crate::tests::{open, pending};
+use crate::tests::tutor::new_thread;
+use crate::tests::{loaded, pending};
 
 fn in_quiz() -> Harness<Student> {
-    let mut app = open(QuizAttemptScreen::new(place(), 2));
-    app.serve(&mut ServerMode::Ready);
-    app
+    loaded(QuizAttemptScreen::new(place(), 2))
 }
 
 fn question(unread_count: u32) -> v1::Thread {
@@ -48,14 +44,7 @@ fn one_line_is_a_private_question() {
     // On other forms, these keys choose the course or the tutor.
     app.keys("f6 f8 ctrl-s");
 
-    let sent = app.effects().find_map(|effect| match effect {
-        Effect::Shared(shared::Effect::Discussion(discussion::Effect::Change {
-            change: discussion::Change::Ask(request),
-            ..
-        })) => Some(request),
-        _ => None,
-    });
-    let sent = sent.unwrap();
+    let sent = new_thread(&app);
     assert_eq!((&*sent.title, &sent.assignment), ("May n be 0?", &place().assignment));
     assert_eq!((sent.visibility(), sent.asked_of()), (v1::ThreadVisibility::Private, v1::AskedOf::Instructor));
 }

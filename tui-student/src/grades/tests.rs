@@ -3,19 +3,17 @@
 use lectern_proto::v1;
 use lectern_test_kit::screens::{Harness, check_picture};
 use lectern_tui_kit::render_context::RenderContext;
-use lectern_tui_kit::shared;
-use lectern_tui_kit::shared::discussion;
 
-use crate::app::effects::Effect;
 use crate::app::model::AssignmentRef;
 use crate::app::program::Student;
 use crate::assignments::screen::AssignmentScreen;
 use crate::grades::list::GradesTab;
 use crate::grades::{MyGrades, Regrades};
 use crate::submissions::{Attempts, MyAttempts};
-use crate::tests::fixtures::{file, grades, rubric_scores};
+use crate::tests::fixtures::{file, grades, grades_with_marks};
 use crate::tests::pictures::snapshot;
 use crate::tests::server::{Call, ServerMode};
+use crate::tests::tutor::change;
 use crate::tests::{NOW_MS, dark, docs, model, open, open_in, settle};
 
 fn answer(call: &mut Call<'_>) {
@@ -26,11 +24,7 @@ fn answer(call: &mut Call<'_>) {
         author: Some(v1::PersonRef { name: "Marguerite".into(), ..Default::default() }),
         ..Default::default()
     };
-    call.query(|_: &MyGrades| {
-        let mut grades = grades();
-        grades.rows[0].grade.as_mut().expect("the row has a grade").marks = rubric_scores();
-        grades
-    });
+    call.query(|_: &MyGrades| grades_with_marks());
     call.query(|_: &MyAttempts| {
         let files = ["main.py", "sort.py", "swap.py"].map(|name| file(name, 212)).into();
         let line_comments =
@@ -133,11 +127,6 @@ fn regrade_request_includes_selected_criterion() {
     harness.keys("2 G r");
     harness.type_text("See line 6.");
     harness.keys("ctrl-s");
-    let sent = harness.effects().find_map(|effect| match effect {
-        Effect::Shared(shared::Effect::Discussion(change @ discussion::Effect::Change { .. })) => {
-            Some(format!("{change:?}"))
-        }
-        _ => None,
-    });
-    assert!(sent.expect("the request is sent").contains("criterion: \"why\""));
+    let sent = harness.effects().find_map(change).expect("the request is sent");
+    assert!(format!("{sent:?}").contains("criterion: \"why\""));
 }

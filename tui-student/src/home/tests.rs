@@ -15,7 +15,7 @@ use crate::home::screen::Home;
 use crate::quizzes;
 use crate::quizzes::QuizOverview;
 use crate::submissions::{Attempts, MyAttempts};
-use crate::tests::fixtures::{assignments, home};
+use crate::tests::fixtures::{home, hw2};
 use crate::tests::server::{ServerMode, WithEffects, respond, unreachable};
 use crate::tests::{HOUR_MS, NOW_MS, loaded, open, pending, press, sample_assignment, settle};
 
@@ -138,7 +138,7 @@ fn finder_previews_and_opens_material() {
 
 #[test]
 fn unopened_assignment_does_not_invite_a_submission() {
-    let unopened = v1::Assignment { content_hidden: true, attachments: Vec::new(), ..assignments().remove(2) };
+    let unopened = v1::Assignment { content_hidden: true, attachments: Vec::new(), ..hw2() };
     let mut harness = open(AssignmentScreen::new(sample_assignment()));
     harness.serve_with(&mut ServerMode::Ready, |call| {
         call.query(|_: &AssignmentDetails| (unopened.clone(), NOW_MS));
@@ -163,8 +163,7 @@ fn joining_a_team_offers_no_individual_work() {
 #[test]
 fn saved_assignment_is_shown_offline() {
     let mut harness = open(AssignmentScreen::new(sample_assignment()));
-    harness
-        .serve_with(&mut ServerMode::Failing, |call| call.query(|_: &SavedAssignment| Some(assignments().remove(2))));
+    harness.serve_with(&mut ServerMode::Failing, |call| call.query(|_: &SavedAssignment| Some(hw2())));
     harness.assert_shows("Write a function that");
     harness.assert_shows("This may be out of date");
 }

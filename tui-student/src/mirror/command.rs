@@ -136,16 +136,19 @@ fn path(module_name: &str, material: &v1::Material) -> String {
 mod tests {
     use super::*;
 
-    #[test]
-    fn index_has_links_to_materials_in_module_folders() {
-        let module = v1::Module { module_id: "m1".into(), name: "Week 1: Names".into(), ..v1::Module::default() };
-        let material = |slug: &str, module_id: &str, name: &str| v1::Material {
+    fn material(slug: &str, module_id: &str, name: &str) -> v1::Material {
+        v1::Material {
             slug: slug.into(),
             title: format!("Title of {slug}"),
             module_id: module_id.into(),
             file: Some(v1::FileRef { name: name.into(), ..v1::FileRef::default() }),
             ..v1::Material::default()
-        };
+        }
+    }
+
+    #[test]
+    fn index_has_links_to_materials_in_module_folders() {
+        let module = v1::Module { module_id: "m1".into(), name: "Week 1: Names".into(), ..v1::Module::default() };
         let course_info = v1::Course { title: "Names".into(), syllabus: "Read.".into(), ..v1::Course::default() };
         let materials = [material("notes", "m1", "N.PDF"), material("card", "", "card")];
         let files = files(&course_info, &[module], &materials);
@@ -160,13 +163,8 @@ mod tests {
 
     #[test]
     fn material_does_not_overwrite_index_or_syllabus() {
-        let material = |slug: &str, name: &str| v1::Material {
-            slug: slug.into(),
-            file: Some(v1::FileRef { name: name.into(), ..v1::FileRef::default() }),
-            ..v1::Material::default()
-        };
         let course_info = v1::Course { syllabus: "Read.".into(), ..v1::Course::default() };
-        let files = files(&course_info, &[], &[material("index", "index.md"), material("syllabus", "S.MD")]);
+        let files = files(&course_info, &[], &[material("index", "", "index.md"), material("syllabus", "", "S.MD")]);
         let paths: Vec<&str> = files.iter().map(|file| &*file.path).collect();
         assert_eq!(paths, ["syllabus.md", "materials/index.md", "materials/syllabus.MD", "index.md"]);
     }

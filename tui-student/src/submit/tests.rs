@@ -22,7 +22,7 @@ use crate::submit::files::{AfterPick, FilesScreen};
 use crate::submit::outbox::Discard;
 use crate::submit::sending::{AcceptedAttempt, PickedFile, PickedFiles, Progress, SubmitResult};
 use crate::tests::accounts::sign_in_again;
-use crate::tests::fixtures::{assignments, draft, submission};
+use crate::tests::fixtures::{draft, hw2, submission};
 use crate::tests::server::{ServerMode, queued_in_outage, stored, unreachable};
 use crate::tests::{NOW_MS, loaded, open, press, sample_assignment, settle};
 
@@ -371,8 +371,7 @@ fn disallowed_file_type_is_rejected_before_upload() {
 
 #[test]
 fn renamed_file_is_named_but_can_be_submitted() {
-    let known = assignments().into_iter().find(|it| it.slug == sample_assignment().assignment).unwrap();
-    let tested = v1::Assignment { has_checker: true, expected_files: vec!["main.py".into()], ..known };
+    let tested = v1::Assignment { has_checker: true, expected_files: vec!["main.py".into()], ..hw2() };
     let mut harness = open(AssignmentScreen::new(sample_assignment()));
     harness.serve_with(&mut ServerMode::Ready, |call| call.query(|_: &AssignmentDetails| (tested.clone(), NOW_MS)));
 

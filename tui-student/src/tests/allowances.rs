@@ -3,9 +3,8 @@
 use lectern_proto::v1;
 use lectern_test_kit::screens::Harness;
 
-use super::fixtures::{assignments, late_policy, late_terms};
-use super::server::ServerMode;
-use super::{HOUR_MS, NOW_MS, open, sample_assignment};
+use super::fixtures::{hw2, late_policy, late_terms};
+use super::{HOUR_MS, NOW_MS, loaded, open, press, sample_assignment, settle_with};
 use crate::app::course_screen::Course;
 use crate::app::program::Student;
 use crate::assignments::screen::AssignmentScreen;
@@ -20,16 +19,8 @@ fn open_assignment(mine: v1::MySubmissionState) -> Harness<Student> {
 }
 
 fn settle(harness: &mut Harness<Student>, mine: v1::MySubmissionState) {
-    harness.serve_with(&mut ServerMode::Ready, |call| {
-        call.query(|AssignmentDetails(place): &AssignmentDetails| {
-            let found = assignments()
-                .into_iter()
-                .find(|it| it.slug == place.assignment)
-                .expect("the assignment is in the fixture");
-            let found = v1::Assignment { mine: Some(mine), late_terms: late_terms(&mine), ..found };
-            (found, NOW_MS)
-        });
-    });
+    let found = v1::Assignment { mine: Some(mine), late_terms: late_terms(&mine), ..hw2() };
+    settle_with::<AssignmentDetails>(harness, &(found, NOW_MS));
 }
 
 /// Starts submitting the draft, and stops at the confirmation prompt.
@@ -63,13 +54,9 @@ fn submit_prompt_mentions_the_team() {
     start_submit(v1::MySubmissionState::default()).assert_shows("Your work:");
 
     let mut harness = open(AssignmentScreen::new(sample_assignment()));
+    let team_work = (v1::Assignment { team: Some(v1::Team::default()), ..hw2() }, NOW_MS);
     for keys in ["e", "ctrl-s ctrl-s"] {
-        harness.serve_with(&mut ServerMode::Ready, |call| {
-            call.query(|AssignmentDetails(place): &AssignmentDetails| {
-                let found = assignments().into_iter().find(|it| it.slug == place.assignment).unwrap();
-                (v1::Assignment { team: Some(v1::Team::default()), ..found }, NOW_MS)
-            });
-        });
+        settle_with::<AssignmentDetails>(&mut harness, &team_work);
         harness.keys(keys);
     }
     harness.assert_shows("Your team's work:");
@@ -106,10 +93,8 @@ fn late_penalty_is_shown_before_submitting() {
 
 #[test]
 fn grades_tab_shows_remaining_late_days() {
-    let mut harness = open(Course::new("cs101"));
-    harness.serve(&mut ServerMode::Ready);
-    harness.keys("5");
-    harness.serve(&mut ServerMode::Ready);
+    let mut harness = loaded(Course::new("cs101"));
+    press(&mut harness, "5");
     harness.assert_shows("Late: 2 late days left, then 10% off");
 }
 

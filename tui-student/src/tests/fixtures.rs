@@ -280,6 +280,11 @@ pub fn assignments() -> Vec<v1::Assignment> {
     ]
 }
 
+/// Returns the assignment that `sample_assignment` names.
+pub fn hw2() -> v1::Assignment {
+    assignments().remove(2)
+}
+
 /// Returns a file reference with a fixed, recognisable digest.
 pub fn file(name: &str, size: u64) -> v1::FileRef {
     v1::FileRef { file_id: format!("file-{name}"), name: name.into(), size, digest: vec![0xab; 32], executable: false }
@@ -388,6 +393,13 @@ pub fn grades() -> Grades {
         late_days_left: Some(2),
         allowances: Vec::new(),
     }
+}
+
+/// Returns [`grades`] with rubric scores for the graded assignment.
+pub fn grades_with_marks() -> Grades {
+    let mut grades = grades();
+    grades.rows[0].grade.as_mut().expect("the row has a grade").marks = rubric_scores();
+    grades
 }
 
 pub fn regrades() -> Vec<v1::Thread> {
@@ -575,7 +587,7 @@ pub fn rubric() -> v1::Rubric {
 }
 
 /// Returns a score for each criterion in `rubric()`.
-pub fn rubric_scores() -> Vec<v1::CriterionMark> {
+fn rubric_scores() -> Vec<v1::CriterionMark> {
     let mark = |index: usize, points: i64, levels: &[&str], comment: &str| {
         let criterion = rubric().criteria.remove(index);
         v1::CriterionMark {

@@ -12,7 +12,8 @@ use lectern_tui_kit::shared::{discussion, material};
 
 use super::fixtures::check;
 use super::server::{ServerMode, unreachable};
-use super::{loaded, open, press, sample_assignment, settle};
+use super::tutor::{change, new_thread, thread_effect, wrap_message};
+use super::{loaded, open, press, sample_assignment, settle, settle_with};
 use crate::app::course_screen::Course;
 use crate::app::effects::{Effect, Message, is_change};
 use crate::app::model::AssignmentRef;
@@ -78,13 +79,9 @@ fn regrade_request_is_reloaded_if_it_changes_while_loading() {
 #[test]
 fn grade_screen_shows_line_comments() {
     let mut harness = open(GradeScreen::new(AssignmentRef::new("cs101", "hw0")));
-    harness.serve_with(&mut ServerMode::Ready, |call| {
-        call.query(|_: &MyAttempts| {
-            let comment = v1::LineComment { line: 3, text: "Why *60*?".into(), ..Default::default() };
-            let graded = v1::Submission { attempt: 1, line_comments: vec![comment], ..Default::default() };
-            Attempts { attempts: vec![graded], ..Default::default() }
-        });
-    });
+    let comment = v1::LineComment { line: 3, text: "Why *60*?".into(), ..Default::default() };
+    let graded = v1::Submission { attempt: 1, line_comments: vec![comment], ..Default::default() };
+    settle_with::<MyAttempts>(&mut harness, &Attempts { attempts: vec![graded], ..Default::default() });
     harness.assert_shows("*Test* the empty list, too.");
     harness.assert_shows("line 3: Why *60*?");
 }
@@ -124,14 +121,8 @@ fn private_question_is_not_anonymous() {
     harness.assert_shows("Only the staff see this question, with your name.");
     harness.type_text("What does this log say?");
     harness.keys("tab x ctrl-s");
-    let is_private = |it: &Effect| match it {
-        Effect::Shared(shared::Effect::Discussion(discussion::Effect::Change {
-            change: discussion::Change::Ask(request),
-            ..
-        })) => !request.anonymous && request.visibility() == v1::ThreadVisibility::Private,
-        _ => false,
-    };
-    assert!(harness.take(is_private).is_some(), "the question is private and not anonymous");
+    let request = new_thread(&harness);
+    assert!(!request.anonymous && request.visibility() == v1::ThreadVisibility::Private);
 }
 
 #[test]
@@ -155,13 +146,11 @@ fn confirming_stale_prompt_does_not_close_parent_screen() {
     harness.keys("a");
     harness.type_text("Part 2?");
     harness.keys("tab x ctrl-s");
-    let is_question =
-        |it: &Effect| matches!(it, Effect::Shared(shared::Effect::Discussion(discussion::Effect::Change { .. })));
-    let asking = harness.expect(is_question);
+    let asking = harness.expect(|it| change(it).is_some());
     harness.keys("esc");
     harness.assert_shows("Leave this question while it is being sent?");
     let asked = discussion::Message::Changed(Ok(discussion::ChangeResult::Thread(v1::Thread::default())));
-    harness.finish(&asking, vec![Message::Shared(shared::Message::Discussion(asked))]);
+    harness.finish(&asking, vec![wrap_message(asked)]);
     harness.keys("y");
     harness.assert_shows("What to do");
 }
@@ -173,26 +162,23 @@ fn failed_question_is_restored_with_same_idempotency_key() {
     press(&mut harness, "a");
     harness.type_text("Part 2?");
     harness.keys("tab x ctrl-s");
-    let wrap = |message| Message::Shared(shared::Message::Discussion(message));
-    let key_of = |it: &Effect| match it {
-        Effect::Shared(shared::Effect::Discussion(discussion::Effect::Change { key, .. })) => Some(key.clone()),
+    let key_of = |it: &Effect| match thread_effect(it)? {
+        discussion::Effect::Change { key, .. } => Some(key.clone()),
         _ => None,
     };
     let key = harness.effects().find_map(key_of).expect("the question is sent");
     let asking = harness.expect(|it| key_of(it).is_some());
-    let kept = wrap(discussion::Message::DraftSaved(key.clone()));
+    let kept = wrap_message(discussion::Message::DraftSaved(key.clone()));
     harness.input(Input::Incoming(Incoming::Message { to: asking.to, request: asking.request, message: kept }));
     harness.keys("esc");
     harness.assert_shows("What to do");
     harness.assert_shows("Your text is sent as soon as the server is back.");
-    harness.finish(&asking, vec![wrap(discussion::Message::Changed(Err(unreachable())))]);
+    harness.finish(&asking, vec![wrap_message(discussion::Message::Changed(Err(unreachable())))]);
     harness.keys("a");
-    let is_recall =
-        |it: &Effect| matches!(it, Effect::Shared(shared::Effect::Discussion(discussion::Effect::LoadDraft { .. })));
-    let recalling = harness.expect(is_recall);
+    let recalling = harness.expect(|it| matches!(thread_effect(it), Some(discussion::Effect::LoadDraft { .. })));
     let unsent =
         discussion::Unsent { key: key.clone(), title: "Part 2?".into(), body: "x".into(), ..Default::default() };
-    harness.finish(&recalling, vec![wrap(discussion::Message::DraftLoaded(Some(unsent)))]);
+    harness.finish(&recalling, vec![wrap_message(discussion::Message::DraftLoaded(Some(unsent)))]);
     harness.assert_shows("Part 2?");
     harness.keys("ctrl-s");
     assert_eq!(harness.effects().find_map(key_of), Some(key));
@@ -206,11 +192,8 @@ fn closing_terminal_saves_unsent_question_locally() {
     let editing = harness.take_kit().expect("the editor is requested");
     harness.input(Input::Terminating);
     harness.finish_kit(&editing, KitAnswer::Interrupted("x, and half a page.\n".into()));
-    let kept = harness.effects().filter_map(|effect| match effect {
-        Effect::Shared(shared::Effect::Discussion(discussion::Effect::SaveDraft {
-            change: discussion::Change::Ask(it),
-            ..
-        })) => Some(it),
+    let kept = harness.effects().filter_map(|effect| match thread_effect(effect)? {
+        discussion::Effect::SaveDraft { change: discussion::Change::Ask(it), .. } => Some(it),
         _ => None,
     });
     let kept: Vec<_> = kept.map(|it| (&*it.title, &*it.body)).collect();
@@ -301,12 +284,9 @@ fn material_opens_in_viewer_after_download() {
 
 #[test]
 fn grades_tab_opens_explanation() {
-    let mut harness = open(Course::new("cs101"));
-    for key in ["5", "E"] {
-        settle(&mut harness);
-        harness.keys(key);
-    }
-    settle(&mut harness);
+    let mut harness = loaded(Course::new("cs101"));
+    press(&mut harness, "5");
+    press(&mut harness, "E");
     harness.assert_shows("open    percent(exam) is 0 (at least 40 needed)");
     harness.assert_shows("85 to 100% gives A, 40 to 84% gives B");
     harness.assert_shows("sum(bonus) (7) is capped at 5.");

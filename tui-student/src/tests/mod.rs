@@ -19,6 +19,7 @@ mod typing;
 
 use std::path::Path;
 
+use lectern_frontend::session::Query;
 use lectern_test_kit::screens::{FormWalk, Harness, check_guides, check_released_keys, check_scopes};
 use lectern_tui_kit::operation::Operation;
 use lectern_tui_kit::render_context::RenderContext;
@@ -75,6 +76,11 @@ pub fn loaded(first: impl Screen<Student> + 'static) -> Harness<Student> {
 /// Answers all that is pending with the sample course's data.
 pub fn settle(harness: &mut Harness<Student>) {
     harness.serve(&mut server::ServerMode::Ready);
+}
+
+/// Like [`settle`], but answers each query of type `Q` with `output`.
+pub fn settle_with<Q: Query<Output: Clone>>(harness: &mut Harness<Student>, output: &Q::Output) {
+    harness.serve_with(&mut server::ServerMode::Ready, |call| call.query(|_: &Q| output.clone()));
 }
 
 /// Presses keys, and then calls [`settle`].

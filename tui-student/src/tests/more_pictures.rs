@@ -4,7 +4,6 @@ use lectern_proto::v1;
 use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::shared::account::{Join, NewPassword, Tokens};
-use lectern_tui_kit::shared::discussion;
 use lectern_tui_kit::shared::discussion::{AnnouncementScreen, Role, ThreadScreen, WriteScreen};
 
 use super::fixtures::{announcements, threads};
@@ -68,10 +67,7 @@ fn tutor_renders_in_waiting_answering_and_failed_states() {
     };
     snapshot("tutor_waiting", |ctx| asking(ctx, vec![waiting()]));
     snapshot("tutor_answering", |ctx| asking(ctx, vec![piece()]));
-    snapshot("tutor_failed", |ctx| {
-        let failed = discussion::Message::Tutor(discussion::TutorUpdate::Failed(unreachable()));
-        asking(ctx, vec![tutor::wrap_message(failed)])
-    });
+    snapshot("tutor_failed", |ctx| asking(ctx, vec![tutor::tutor_failed(unreachable())]));
 }
 
 #[test]

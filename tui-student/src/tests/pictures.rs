@@ -17,9 +17,9 @@ use lectern_tui_kit::shared::notifications::NotificationList;
 use lectern_tui_kit::shared::search::SearchScreen;
 use lectern_tui_kit::theme::ThemeName;
 
-use super::fixtures::{assignments, check, grades, library, rubric, rubric_scores, submission};
+use super::fixtures::{assignments, check, grades_with_marks, hw2, library, rubric, submission};
 use super::server::{SERVER_MODES, ServerMode, respond};
-use super::{DAY_MS, NOW_MS, dark, docs, model, open_in, press, sample_assignment, settle};
+use super::{DAY_MS, NOW_MS, dark, docs, model, open_in, press, sample_assignment, settle, settle_with};
 use crate::app::course_screen::Course;
 use crate::app::effects::{Effect, Message};
 use crate::app::model::{AssignmentRef, Model};
@@ -148,7 +148,7 @@ fn assignment_renders_in_each_state() {
 fn results_of_check_are_shown_on_assignment_screen() {
     let checked = |ctx| {
         let mut harness = open_in(ctx, AssignmentScreen::new(sample_assignment()));
-        harness.serve_with(&mut ServerMode::Ready, |call| call.query(|_: &TestResults| Some(check())));
+        settle_with::<TestResults>(&mut harness, &Some(check()));
         harness
     };
     snapshot("assignment_check", checked);
@@ -182,13 +182,8 @@ fn quiz_renders_in_each_state() {
 /// Opens a quiz that has no time limit. It closes at `lock_at_ms`, if given.
 fn open_untimed_quiz(ctx: RenderContext, lock_at_ms: Option<i64>) -> Harness<Student> {
     let mut harness = open_in(ctx, QuizScreen::new(quizzes::tests::place()));
-    harness.serve_with(&mut ServerMode::Ready, |call| {
-        call.query(|_: &QuizOverview| {
-            let timed = quizzes::tests::quiz().quiz.unwrap_or_default();
-            let quiz = Some(v1::Quiz { time_limit_seconds: 0, lock_at_ms, ..timed });
-            v1::GetQuizResponse { quiz, now_ms: NOW_MS, ..Default::default() }
-        });
-    });
+    let quiz = quizzes::tests::quiz().quiz.map(|timed| v1::Quiz { time_limit_seconds: 0, lock_at_ms, ..timed });
+    settle_with::<QuizOverview>(&mut harness, &v1::GetQuizResponse { quiz, now_ms: NOW_MS, ..Default::default() });
     harness
 }
 
@@ -226,24 +221,14 @@ fn grade_renders_in_each_state() {
 fn rubric_and_rubric_scores_render() {
     snapshot("assignment_rubric", |ctx| {
         let mut harness = open_in(ctx, AssignmentScreen::new(sample_assignment()));
-        harness.serve_with(&mut ServerMode::Ready, |call| {
-            call.query(|_: &AssignmentDetails| {
-                let with_rubric = v1::Assignment { rubric: Some(rubric()), ..assignments().remove(2) };
-                (with_rubric, NOW_MS)
-            });
-        });
+        let with_rubric = v1::Assignment { rubric: Some(rubric()), ..hw2() };
+        settle_with::<AssignmentDetails>(&mut harness, &(with_rubric, NOW_MS));
         harness.keys("G");
         harness
     });
     snapshot("grade_marks", |ctx| {
         let mut harness = open_in(ctx, GradeScreen::new(AssignmentRef::new("cs101", "hw0")));
-        harness.serve_with(&mut ServerMode::Ready, |call| {
-            call.query(|_: &MyGrades| {
-                let mut grades = grades();
-                grades.rows[0].grade.as_mut().expect("the row has a grade").marks = rubric_scores();
-                grades
-            });
-        });
+        settle_with::<MyGrades>(&mut harness, &grades_with_marks());
         harness
     });
 }
@@ -402,28 +387,20 @@ fn listing() -> Listing {
 
 #[test]
 fn screens_for_connecting_and_signing_in_are_rendered() {
-    let not_connected = || Model::default();
-    let signed_out = || Model::new(account::State::signed_out("zoe"));
-    snapshot("connect", |ctx| Harness::with_render_context(not_connected(), Home::default(), NOW_MS, ctx));
-    snapshot("sign_in", |ctx| Harness::with_render_context(signed_out(), Home::default(), NOW_MS, ctx));
-    snapshot("sign_in_failed", |ctx| {
-        let mut harness = Harness::with_render_context(signed_out(), Home::default(), NOW_MS, ctx);
-        harness.type_text("wrong");
-        harness.keys("enter");
-        harness.serve(&mut ServerMode::Failing);
-        harness
-    });
-    for (name, mode) in [("browser", ServerMode::Ready), ("browser_failed", ServerMode::Failing)] {
+    let start = |model, ctx| Harness::<Student>::with_render_context(model, Home::default(), NOW_MS, ctx);
+    snapshot("connect", |ctx| start(Model::default(), ctx));
+    for (name, keys, mode) in [
+        ("sign_in", "", ServerMode::Silent),
+        ("sign_in_failed", "w r o n g enter", ServerMode::Failing),
+        ("browser", "ctrl-o", ServerMode::Ready),
+        ("browser_failed", "ctrl-o", ServerMode::Failing),
+        ("activate", "ctrl-t", ServerMode::Silent),
+    ] {
         snapshot(name, |ctx| {
-            let mut harness = Harness::with_render_context(signed_out(), Home::default(), NOW_MS, ctx);
-            harness.keys("ctrl-o");
+            let mut harness = start(Model::new(account::State::signed_out("zoe")), ctx);
+            harness.keys(keys);
             harness.serve(&mut { mode });
             harness
         });
     }
-    snapshot("activate", |ctx| {
-        let mut harness = Harness::with_render_context(signed_out(), Home::default(), NOW_MS, ctx);
-        harness.keys("ctrl-t");
-        harness
-    });
 }

@@ -9,13 +9,21 @@ use lectern_tui_kit::screen::KitWork;
 use lectern_tui_kit::shared::material;
 use lectern_tui_kit::shared::material::ReaderScreen;
 
-use super::fixtures::{assignments, library};
+use super::fixtures::{hw2, library};
 use super::{NOW_MS, dark, docs, loaded, open, open_in, press, sample_assignment, settle};
 use crate::app::program::Student;
 use crate::assignments::screen::AssignmentScreen;
 use crate::courses::AssignmentDetails;
 use crate::courses::keys::MATERIALS_SCOPE;
 use crate::tests::pending;
+
+/// Answers the pending read of a material with all of its pages.
+fn answer_pages(harness: &mut Harness<Student>, texts: &[&str]) {
+    let pages: Vec<v1::Page> =
+        (1..).zip(texts).map(|(number, text)| v1::Page { number, text: (*text).into(), scanned: false }).collect();
+    let total_pages = pages.last().map_or(0, |page| page.number);
+    harness.answer_query::<MaterialPages>(Ok(v1::ReadPagesResponse { pages, total_pages, ..Default::default() }));
+}
 
 /// Opens a Markdown material whose pages are `pages`.
 fn read(pages: &[&str]) -> Harness<Student> {
@@ -25,15 +33,7 @@ fn read(pages: &[&str]) -> Harness<Student> {
 fn read_with(pages: &[&str], ctx: RenderContext) -> Harness<Student> {
     let notes = v1::Material { title: "Lecture notes".into(), ..library().materials.remove(1) };
     let mut harness = open_in(ctx, ReaderScreen::new("cs101", notes));
-
-    let pages: Vec<v1::Page> =
-        (1..).zip(pages).map(|(number, text)| v1::Page { number, text: (*text).into(), scanned: false }).collect();
-    let total = pages.last().map_or(0, |page| page.number);
-    harness.answer_query::<MaterialPages>(Ok(v1::ReadPagesResponse {
-        pages,
-        total_pages: total,
-        ..Default::default()
-    }));
+    answer_pages(&mut harness, pages);
     settle(&mut harness);
     harness
 }
@@ -94,12 +94,7 @@ fn preview_loads_latest_selection_after_slow_response() {
         harness.screen();
         harness.advance_time(REST_MS);
         harness.keys(keys);
-        let page = v1::Page { number: 1, text: text.into(), scanned: false };
-        harness.answer_query::<MaterialPages>(Ok(v1::ReadPagesResponse {
-            pages: vec![page],
-            total_pages: 1,
-            ..Default::default()
-        }));
+        answer_pages(&mut harness, &[text]);
     }
     harness.assert_shows("Answer 2");
     let requested = harness.sent::<MaterialPages>();
@@ -129,7 +124,7 @@ The proof is in [the slides](sorting.pdf#page=2).";
 
 #[test]
 fn refresh_keeps_the_place_in_the_instructions() {
-    let mut assignment = assignments().into_iter().find(|it| it.slug == "hw2").unwrap();
+    let mut assignment = hw2();
     assignment.settings.as_mut().unwrap().description = format!("Start here.\n\n{}", "More.\n\n".repeat(90));
     let answer = |harness: &mut Harness<Student>| {
         harness.answer_query::<AssignmentDetails>(Ok((assignment.clone(), NOW_MS)));

@@ -6,10 +6,10 @@ use lectern_frontend::features::messages::threads::ThreadMessages;
 use lectern_proto::v1;
 use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::screen::{Issued, Work};
+use lectern_tui_kit::screen::Issued;
 use lectern_tui_kit::shared;
 use lectern_tui_kit::shared::discussion;
-use lectern_tui_kit::shared::discussion::{Role, ThreadScreen, WriteScreen};
+use lectern_tui_kit::shared::discussion::{Change, ChangeResult, Role, ThreadScreen, WriteScreen};
 
 use super::{NOW_MS, open, settle};
 use crate::app::effects::{Effect, Message};
@@ -40,11 +40,20 @@ pub fn thread_effect(effect: &Effect) -> Option<&discussion::Effect> {
     }
 }
 
-fn issued_thread_effect(issued: &Issued<Student>) -> Option<&discussion::Effect> {
-    match &issued.work {
-        Work::Program(effect) => thread_effect(effect),
-        _ => None,
-    }
+/// Returns the write that an effect sends, such as a question or a reply.
+pub fn change(effect: &Effect) -> Option<&Change> {
+    if let discussion::Effect::Change { change, .. } = thread_effect(effect)? { Some(change) } else { None }
+}
+
+#[track_caller]
+pub fn new_thread(harness: &Harness<Student>) -> v1::CreateThreadRequest {
+    let Some(Change::Ask(request)) = harness.effects().find_map(change) else { panic!("no question is sent") };
+    request.clone()
+}
+
+#[track_caller]
+pub fn finish_change(harness: &mut Harness<Student>, result: Result<ChangeResult, Failure>) {
+    harness.reply(|effect| change(effect).is_some(), wrap_message(discussion::Message::Changed(result)));
 }
 
 pub fn wrap_message(message: discussion::Message) -> Message {
@@ -53,6 +62,10 @@ pub fn wrap_message(message: discussion::Message) -> Message {
 
 pub fn tutor_event(event: v1::ask_event::Event) -> Message {
     wrap_message(discussion::Message::Tutor(discussion::TutorUpdate::Event(event)))
+}
+
+pub fn tutor_failed(failure: Failure) -> Message {
+    wrap_message(discussion::Message::Tutor(discussion::TutorUpdate::Failed(failure)))
 }
 
 /// Completes the pending thread request with `messages`.
@@ -64,10 +77,16 @@ pub fn is_ask_tutor(effect: &Effect) -> bool {
     matches!(thread_effect(effect), Some(discussion::Effect::AskTutor { .. }))
 }
 
+/// Opens a thread addressed to the tutor, which has these messages.
+fn open_thread(messages: Vec<v1::ThreadMessage>) -> Harness<Student> {
+    let mut harness = open(ThreadScreen::new(thread(v1::AskedOf::Tutor), Role::Student));
+    load(&mut harness, v1::AskedOf::Tutor, messages);
+    harness
+}
+
 /// Opens a thread addressed to the tutor, and returns the harness with the pending `AskTutor` effect.
 fn ask_tutor() -> (Harness<Student>, Issued<Student>) {
-    let mut harness = open(ThreadScreen::new(thread(v1::AskedOf::Tutor), Role::Student));
-    load(&mut harness, v1::AskedOf::Tutor, vec![message(1, "When?", None)]);
+    let mut harness = open_thread(vec![message(1, "When?", None)]);
     let asking = harness.expect(is_ask_tutor);
     (harness, asking)
 }
@@ -75,10 +94,7 @@ fn ask_tutor() -> (Harness<Student>, Issued<Student>) {
 /// Presses the key that forwards the question to the instructor, and completes the request.
 fn forward_to_instructor(harness: &mut Harness<Student>) {
     harness.keys("i");
-    let is_change = |effect: &Effect| matches!(thread_effect(effect), Some(discussion::Effect::Change { .. }));
-    let sending = harness.expect(is_change);
-    let made = discussion::ChangeResult::Thread(thread(v1::AskedOf::Instructor));
-    harness.finish(&sending, vec![wrap_message(discussion::Message::Changed(Ok(made)))]);
+    finish_change(harness, Ok(ChangeResult::Thread(thread(v1::AskedOf::Instructor))));
 }
 
 #[test]
@@ -88,16 +104,9 @@ fn question_to_tutor_is_private_and_opens_a_thread() {
     harness.keys("alt-t");
     harness.assert_shows("only you and the staff see it.");
     harness.keys("ctrl-s");
-    let is_ask = |effect: &Effect| matches!(thread_effect(effect), Some(discussion::Effect::Change { .. }));
-    let asking = harness.expect(is_ask);
-    let Some(discussion::Effect::Change { change: discussion::Change::Ask(request), .. }) =
-        issued_thread_effect(&asking)
-    else {
-        panic!("a question is asked");
-    };
+    let request = new_thread(&harness);
     assert_eq!((request.asked_of(), request.visibility()), (v1::AskedOf::Tutor, v1::ThreadVisibility::Private));
-    let made = discussion::ChangeResult::Thread(thread(v1::AskedOf::Tutor));
-    harness.finish(&asking, vec![wrap_message(discussion::Message::Changed(Ok(made)))]);
+    finish_change(&mut harness, Ok(ChangeResult::Thread(thread(v1::AskedOf::Tutor))));
     load(&mut harness, v1::AskedOf::Tutor, vec![message(1, "I do not see it.", None)]);
     harness.assert_shows("searching the course");
 }
@@ -122,10 +131,9 @@ fn streamed_answer_ends_up_in_thread() {
 
 #[test]
 fn citation_key_opens_cited_page() {
-    let mut harness = open(ThreadScreen::new(thread(v1::AskedOf::Tutor), Role::Student));
     let citation = v1::Citation { material_id: "m1".into(), pages: vec![3, 4], ..v1::Citation::default() };
     let answer = v1::TutorAnswer { citations: vec![citation], ..v1::TutorAnswer::default() };
-    load(&mut harness, v1::AskedOf::Tutor, vec![message(2, "When it is false [1].", Some(answer))]);
+    let mut harness = open_thread(vec![message(2, "When it is false [1].", Some(answer))]);
     harness.keys("o");
     assert_eq!(harness.last::<MaterialDetails>().material, "m1");
     let material =
@@ -151,8 +159,7 @@ fn stream_page(harness: &mut Harness<Student>, asking: &Issued<Student>, last_li
 
 #[test]
 fn long_quotation_is_shown_from_its_start() {
-    let mut harness = open(ThreadScreen::new(thread(v1::AskedOf::Tutor), Role::Student));
-    load(&mut harness, v1::AskedOf::Tutor, long_quotation());
+    let harness = open_thread(long_quotation());
     harness.assert_shows("The best passage.");
 }
 
@@ -189,27 +196,19 @@ fn late_end_of_stream_does_not_scroll() {
 
 #[test]
 fn pressing_b_requests_shorter_answer() {
-    let mut harness = open(ThreadScreen::new(thread(v1::AskedOf::Tutor), Role::Student));
     let mut answer =
         v1::TutorAnswer { style: "hints".into(), citations: vec![v1::Citation::default()], ..Default::default() };
     answer.set_confidence(v1::TutorConfidence::Unsure);
-    load(&mut harness, v1::AskedOf::Tutor, vec![message(2, "It ends.", Some(answer))]);
+    let mut harness = open_thread(vec![message(2, "It ends.", Some(answer))]);
     harness.assert_shows("no source found");
     harness.assert_shows("B briefer");
     harness.keys("B");
-    let asks_for_short = |effect: &Effect| match thread_effect(effect) {
-        Some(discussion::Effect::Change { change: discussion::Change::Reply(reply), .. }) => {
-            reply.body.contains("Shorter")
-        }
-        _ => false,
-    };
-    assert!(harness.take(asks_for_short).is_some());
+    assert!(matches!(harness.effects().find_map(change), Some(Change::Reply(reply)) if reply.body.contains("Shorter")));
 }
 
 #[test]
 fn question_can_be_forwarded_to_instructor() {
-    let mut harness = open(ThreadScreen::new(thread(v1::AskedOf::Tutor), Role::Student));
-    load(&mut harness, v1::AskedOf::Tutor, vec![message(1, "When?", Some(v1::TutorAnswer::default()))]);
+    let mut harness = open_thread(vec![message(1, "When?", Some(v1::TutorAnswer::default()))]);
     forward_to_instructor(&mut harness);
     harness.assert_shows("Your instructor gets the question now.");
 }
@@ -218,10 +217,7 @@ fn question_can_be_forwarded_to_instructor() {
 fn tutor_error_is_shown_in_full_until_question_is_forwarded() {
     let (mut harness, asking) = ask_tutor();
     let long = "the tutor at 127.0.0.1:38383 cannot be reached: nobody listens where it said that it would be";
-    harness.finish(
-        &asking,
-        vec![wrap_message(discussion::Message::Tutor(discussion::TutorUpdate::Failed(Failure::local(long))))],
-    );
+    harness.finish(&asking, vec![tutor_failed(Failure::local(long))]);
     harness.assert_shows("that it would be");
     forward_to_instructor(&mut harness);
     harness.assert_hides("The tutor does not answer");
@@ -231,7 +227,7 @@ fn tutor_error_is_shown_in_full_until_question_is_forwarded() {
 fn tutor_error_is_hidden_once_question_is_answered() {
     let (mut harness, asking) = ask_tutor();
     let busy = Failure::local("the tutor is still answering your last question");
-    harness.finish(&asking, vec![wrap_message(discussion::Message::Tutor(discussion::TutorUpdate::Failed(busy)))]);
+    harness.finish(&asking, vec![tutor_failed(busy)]);
     harness.assert_shows("The tutor does not answer");
     // The student had already asked from another session, and that answer arrives now.
     harness.change(WatchItem::Resync { index: 1 });
@@ -246,5 +242,5 @@ fn one_line_is_whole_question_for_tutor() {
     let mut harness = open(WriteScreen::question("cs101", "", Role::Student));
     harness.type_text("What is a stack?");
     harness.keys("alt-t ctrl-s");
-    assert_eq!(crate::chat::tests::new_thread(&harness).body, "What is a stack?");
+    assert_eq!(new_thread(&harness).body, "What is a stack?");
 }

@@ -5,9 +5,9 @@ use lectern_tui_kit::app::Input;
 use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::shared::discussion::WriteScreen;
 
+use super::tutor::new_thread;
 use super::{open, settle};
 use crate::app::program::Student;
-use crate::chat::tests::new_thread;
 use crate::practice::screen::Mastery;
 
 fn write_question() -> Harness<Student> {

@@ -144,7 +144,7 @@ fn chat_sends_selected_test_after_confirmation() {
     serve(&mut harness);
     harness.assert_shows("This sends the test's result and sort.py");
     harness.keys("y");
-    let body = crate::chat::tests::new_thread(&harness).body;
+    let body = crate::tests::tutor::new_thread(&harness).body;
     assert!(body.starts_with("why?") && body.contains("def swap"), "{body}");
 }
 

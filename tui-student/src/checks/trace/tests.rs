@@ -5,12 +5,11 @@ use lectern_diagnosis::trace::{NoTrace, Trace};
 use lectern_proto::v1;
 use lectern_test_kit::screens::{Harness, check_picture};
 use lectern_tui_kit::render_context::RenderContext;
-use lectern_tui_kit::theme::ThemeName;
 
 use super::{Traced, TracedTest, command, of_run};
 use crate::app::program::Student;
-use crate::tests::docs;
 use crate::tests::pictures::{snapshot, snapshot_short};
+use crate::tests::{dark, docs};
 use crate::workbench;
 
 const SORT_PY: &str = "def swap(items, i, j):\n    items[i] = items[j]\n    items[j] = items[i]\n\n\n\
@@ -39,10 +38,6 @@ fn open_with(traced: Traced, ctx: RenderContext) -> Harness<Student> {
     harness.keys("v");
     harness.answer_query::<TracedTest>(Ok(traced));
     harness
-}
-
-fn dark() -> RenderContext {
-    RenderContext::new(ThemeName::Dark, false)
 }
 
 #[test]
