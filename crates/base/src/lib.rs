@@ -4,6 +4,8 @@ pub mod atomic_file;
 pub mod encoding;
 pub mod file_kind;
 pub mod manual;
+// Only servers have metrics, and the apps must build for Windows too.
+#[cfg(unix)]
 pub mod metrics;
 pub mod platform;
 pub mod ssh_key;

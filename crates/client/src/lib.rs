@@ -62,6 +62,8 @@ mod retry;
 mod save;
 mod saved_members;
 mod secret;
+// Only servers are installed, and the apps must build for Windows too.
+#[cfg(unix)]
 pub mod setup;
 mod shared_reads;
 mod small_files;
