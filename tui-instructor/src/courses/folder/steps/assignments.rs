@@ -233,8 +233,6 @@ impl Planner<'_> {
             0 => Some(self.target_points(slug)).filter(|points| *points > 0 && self.differs_in(&part, "total")),
             total => Some(total),
         };
-        let note = format!("Earlier results of {slug} stay. To update them: test rerun {}/{slug}", self.course);
-        let note = (has_new_tests && !self.is_new(&part)).then_some(note);
         let needs_upload = has_new_tests || self.differs_in(&part, "public");
         let solution_max_score = (self.is_new(&part) && checker.tests_maximum > 0).then_some(checker.tests_maximum);
         let request = v1::SetCheckerRequest {
@@ -244,7 +242,6 @@ impl Planner<'_> {
             ..self.checker_request(&part)
         };
         let step = self.push(&part, Write::SetChecker(request));
-        step.note = note;
         if needs_upload {
             (step.files, step.public) = (Some(checker.tests.clone()), checker.public.clone());
         }
