@@ -97,9 +97,9 @@ pub(crate) struct Terms {
 }
 
 impl Terms {
-    /// Reads the course's grading policy and the calling student's allowances. Returns `None` for staff.
+    /// Reads the course's grading policy and the calling student's allowances. Returns `None` for others.
     pub(crate) fn of_caller(view: &View<'_>, access: &CourseAccess) -> StoreResult<Option<Self>> {
-        if access.is_staff() {
+        if !access.is_student() {
             return Ok(None);
         }
 
@@ -133,6 +133,7 @@ impl Terms {
             ..v1::LateTerms::default()
         };
 
+        mine.late_days_left = self.account.left(LATE_DAYS, None);
         if let Some(due_ms) = mine.due_at_ms
             && !mine.excused
             && dates::takes_submissions(settings)

@@ -4,7 +4,6 @@ use lectern_grading::late::HOUR_MS;
 use lectern_proto::internal::v1::{JudgementRecord, SubmissionRecord, Words};
 use lectern_proto::v1::{GradingPolicy, LateInterval};
 
-use crate::records::gradebook_rows::{Cell, Row};
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
 
@@ -46,30 +45,6 @@ pub(crate) fn is_late(submission: &SubmissionRecord) -> bool {
 fn late_ms(submission: &SubmissionRecord) -> i64 {
     let JudgementRecord { due_at_ms, late } = status(submission);
     due_at_ms.filter(|_| late).map_or(0, |due| submission.submitted_at_ms - due)
-}
-
-/// Returns how many late days a student has spent.
-///
-/// Excused work spends no late days. Work with a waived late deduction spends none either, unless a newer attempt is
-/// waiting for a grade.
-fn total_days_spent(store: &dyn Store, course_id: &CourseId, user_id: &UserId) -> StoreResult<u32> {
-    let is_free = |cell: &Cell| cell.excused || (cell.late_waived && !cell.needs_grading);
-    let row = Row::read(store, course_id, user_id)?;
-    let spending = row.cells().filter(|(_, cell)| !is_free(cell));
-    Ok(spending.map(|(_, cell)| cell.late_days).sum())
-}
-
-/// Returns how many late days a student has left in a course, or `None` if the policy gives no late days.
-pub(crate) fn late_days_left(
-    store: &dyn Store,
-    course_id: &CourseId,
-    user_id: &UserId,
-    policy: &GradingPolicy,
-) -> StoreResult<Option<u32>> {
-    if policy.late_days == 0 {
-        return Ok(None);
-    }
-    Ok(Some(policy.late_days.saturating_sub(total_days_spent(store, course_id, user_id)?)))
 }
 
 /// Describes an attempt's lateness for the audit trail, such as `on time` or `late by 30 hours, 2 late days`.

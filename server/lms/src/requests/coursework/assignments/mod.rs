@@ -27,7 +27,7 @@ use crate::records::quizzes::{attempt, quiz};
 use crate::records::section_view::SectionView;
 use crate::records::{
     admission, anonymous, assignment, assignment_counts, attempt_lock, document, earn_back, effective_attempt,
-    extension, file, group, late_settings, late_work, lateness, policy, rubric, starter, submission, team, timed,
+    extension, file, group, late_settings, late_work, policy, rubric, starter, submission, team, timed,
 };
 use crate::requests::coursework::{drafts, uploads};
 use crate::requests::messages::corrections;
@@ -392,7 +392,7 @@ fn my_submission_state(
         excused: dates.excused,
         allowed_attempts,
         late_policy: policy.late.filter(|late| late.deduct > 0),
-        late_days_left: lateness::late_days_left(view.store, assignment.course_id(), user_id, &policy)?,
+        late_days_left: None,
         under_way: is_under_way,
         tests: None,
         tests_unscored: false,

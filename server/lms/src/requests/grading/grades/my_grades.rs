@@ -8,7 +8,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::assignment::{self, points_possible};
 use crate::records::course_totals::{self, Ledger};
-use crate::records::{dates, earn_back, effective_attempt, final_grade, grade, group, late_work, lateness};
+use crate::records::{dates, earn_back, effective_attempt, final_grade, grade, group, late_work};
 use crate::rules::{late_cost, what_if};
 use crate::store::hex::to_hex;
 use crate::store::keys::Parts as _;
@@ -34,7 +34,6 @@ pub fn list_my_grades(view: &View<'_>, request: &v1::ListMyGradesRequest) -> Res
         current_possible,
         group_totals: course_grade.groups,
         total: course_grade.total,
-        late_days_left: lateness::late_days_left(view.store, course_id, user_id, &ledger.policy)?,
         ..v1::ListMyGradesResponse::default()
     };
 
