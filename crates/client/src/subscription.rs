@@ -13,7 +13,7 @@ use crate::error::{FailureKind, classify_failure, final_error, server_reason};
 use crate::failure::plain_cause;
 use crate::node::Node;
 use crate::watch::Subscription;
-use crate::{Client, ClientError, Link, Reason};
+use crate::{Client, Link, Reason};
 
 /// How long to wait for a message before treating the node as dead. Nodes send a heartbeat every 15 seconds.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(35);
