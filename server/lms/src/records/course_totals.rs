@@ -6,7 +6,7 @@
 
 use lectern_grading::contract::Outline;
 use lectern_grading::results::{CourseRules, OpenWork, Prerequisite};
-use lectern_grading::{Edition, Mark, Percent, Plan, Totals, contract};
+use lectern_grading::{Edition, Mark, Percent, Plan, Totals, contract, earn_back, late_rule};
 use lectern_proto::internal::v1::{
     AssignmentRecord, CalculatedColumnRecord, CourseGradeRecord, FinalGradeRecord, FormulaBindings,
 };
@@ -56,6 +56,13 @@ impl Ledger {
         let StoredOutline { policy, groups, mut assignments, edition, .. } = course;
         assignments.retain(assignment::is_published);
         Self { assignments, groups, policy, rules, bindings, edition, plan }
+    }
+
+    /// Returns true if the assignment's late rule lets students earn back points. It reads no row.
+    pub(crate) fn allows_earning_back(&self, assignment: &AssignmentRecord) -> bool {
+        let group = self.groups.iter().find(|group| group.group_id == assignment::group_id(assignment));
+        let group = group.and_then(|group| group.settings.as_ref());
+        earn_back::of(&late_rule::resolve(&self.policy, group, assignment.settings.as_ref())).is_some()
     }
 
     /// Reads a student's gradebook row. An assignment is marked as excused if it is for other sections, or if the

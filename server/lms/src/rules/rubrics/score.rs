@@ -7,8 +7,8 @@ use lectern_proto::internal::v1::{
 use lectern_proto::v1::{Criterion, PersonRef, Scoring};
 
 use crate::access::context::Tx;
-use crate::records::origin::Origin;
 use crate::records::effective_attempt;
+use crate::records::origin::Origin;
 use crate::rules::grading::{self, NewGrade, Report};
 use crate::rules::settle::Cause;
 use crate::rules::{counts, settle, usage};

@@ -8,6 +8,7 @@ use lectern_proto::v1;
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::assignment::{self, points_possible};
+use crate::records::course_totals::Ledger;
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::earn_back::Window;
 use crate::records::quizzes::{attempt, quiz};
@@ -36,18 +37,20 @@ impl Candidate {
     pub(super) fn read(
         view: &View<'_>,
         access: &CourseAccess,
+        ledger: &Ledger,
         assignment: AssignmentRecord,
         score: Option<i64>,
         has_pending_late_work: bool,
     ) -> Result<Option<Self>> {
         let (id, user_id) = (assignment.id(), view.actor.user_id());
+        let may_earn_back = score.is_some() && ledger.allows_earning_back(&assignment);
         let candidate = Self {
             dates: dates::effective(view.store, &access.course, &assignment, user_id)?,
             score,
             is_submitted: submission::attempts_used(view.store, id, user_id)? > 0,
             is_under_way: quiz::has_clock(&assignment) && attempt::has_open_attempt(view.store, id, user_id)?,
             has_pending_late_work,
-            earn_back_ms: if score.is_some() { earn_back_period(view, access, &assignment)? } else { None },
+            earn_back_ms: if may_earn_back { earn_back_period(view, access, &assignment)? } else { None },
             assignment,
         };
         Ok((candidate.is_due(view.now_ms) || candidate.earn_back_ms.is_some()).then_some(candidate))

@@ -86,7 +86,7 @@ impl Standing {
         let (current_score, current_possible, ..) = course_totals::sums(&course_grade);
         let total = course_grade.total.unwrap_or_default();
 
-        let assignments = assignment::only_visible(view.store, access, ledger.assignments)?;
+        let assignments = assignment::only_visible(view.store, access, std::mem::take(&mut ledger.assignments))?;
         let unread = notifications::unread(view, access, &assignments)?;
         let expiries = unread.iter().map(|item| item.at_ms.saturating_add(notifications::MAX_AGE_MS));
         let valid_until_ms = expiries.chain(fresh::next_at_ms(view, access, &assignments)?).min().unwrap_or(i64::MAX);
@@ -105,7 +105,7 @@ impl Standing {
             }));
             if is_running {
                 let has_pending_late_work = late_work.contains(&assignment.assignment_id);
-                due.extend(due::Candidate::read(view, access, assignment, score, has_pending_late_work)?);
+                due.extend(due::Candidate::read(view, access, &ledger, assignment, score, has_pending_late_work)?);
             }
         }
         grades.sort_by_key(|(changed_at_ms, _)| Reverse(*changed_at_ms));

@@ -2,7 +2,7 @@
 //!
 //! Work that is past due and was never submitted is finished, and counts as 0.
 
-use lectern_grading::{Mark, contract, earn_back, late_rule};
+use lectern_grading::{Mark, contract};
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::{AssignmentRecord, FinalGradeRecord};
 use lectern_proto::v1::{CourseState, GradebookRow, Unfinished, UnfinishedKind};
@@ -145,10 +145,7 @@ impl Gradebook<'_> {
 
     /// Returns true if the student has lost points, and still has time to earn some back.
     fn can_earn_back(&self, assignment: &AssignmentRecord, user_id: &UserId, cell: &Cell) -> Result<bool> {
-        let group = self.ledger.groups.iter().find(|group| group.group_id == assignment::group_id(assignment));
-        let group = group.and_then(|group| group.settings.as_ref());
-        let rule = late_rule::resolve(&self.ledger.policy, group, assignment.settings.as_ref());
-        if earn_back::of(&rule).is_none() || !cell.posted {
+        if !cell.posted || !self.ledger.allows_earning_back(assignment) {
             return Ok(false);
         }
 
