@@ -43,7 +43,7 @@ pub(crate) async fn run_subscription(client: Client, mut subscription: Subscript
         client.discover();
         let mut node = client.nodes().pick(false, &avoid);
         let mut delivered = false;
-        let ended = read_from(&client, &mut node, &mut subscription, &mut move_tries, &mut delivered).await;
+        let ended = Box::pin(read_from(&client, &mut node, &mut subscription, &mut move_tries, &mut delivered)).await;
         client.release_reads();
         let Err(status) = ended else { return };
         if classify_failure(&status) == FailureKind::Final {
@@ -233,7 +233,7 @@ async fn open_on_random_member(
             Ok((stream, first))
         };
         if let Ok((stream, first)) =
-            within(client.options().connect_timeout + client.options().attempt_timeout, &member, start).await
+            within(client.options().connect_timeout + client.options().attempt_timeout, &member, Box::pin(start)).await
             && subscription.continues_with(&first)
         {
             return Some((stream, first));
