@@ -133,7 +133,6 @@ impl Terms {
             ..v1::LateTerms::default()
         };
 
-        mine.late_days_left = self.account.left(LATE_DAYS, None);
         if let Some(due_ms) = mine.due_at_ms
             && !mine.excused
             && dates::takes_submissions(settings)

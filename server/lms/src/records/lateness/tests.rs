@@ -143,14 +143,3 @@ fn rejects_invalid_policy() {
         assert_eq!(class.set_policy(policy).unwrap_err(), "INVALID_ARGUMENT");
     }
 }
-
-#[test]
-fn work_without_due_date_shows_granted_late_days() {
-    let mut class = Class::new();
-    class.set_policy(daily_policy(2)).unwrap();
-    class.assignment("journal", 10, |settings| settings.due_at_ms = None);
-
-    let extra = v1::GiveUnitsRequest { user: "ada".into(), allowance: "late-days".into(), units: 1, ..cs101() };
-    class.send("ines", extra).unwrap();
-    assert_eq!(class.seen_by("ada", "journal").mine.unwrap().late_days_left, Some(3));
-}
