@@ -1,7 +1,7 @@
 //! The parts of a course, with one struct for each kind.
 //!
-//! A new field must have a default value, and must be omitted from the JSON when it has that value. Existing bases and
-//! archives then stay valid. The field also needs a line in `folder/schema.rs`.
+//! A new field must be declared with `= default`, so that existing bases and archives stay valid. The field also needs
+//! a line in `folder/schema.rs`.
 
 use std::collections::BTreeMap;
 
@@ -10,13 +10,22 @@ use serde::{Deserialize, Serialize};
 
 use crate::values::{percent, points, time};
 
+/// Declares the structs. A field with `= default` may be missing from the JSON, and is omitted when it has its type's
+/// default value.
 macro_rules! kind {
-    ($($(#[$meta:meta])* $name:ident { $($(#[$field_meta:meta])* $field:ident: $type:ty,)* })*) => {
+    ($(
+        $(#[$meta:meta])*
+        $name:ident { $($(#[$field_meta:meta])* $field:ident: $type:ty $(= $default:ident)?,)* }
+    )*) => {
         $($(#[$meta])*
         #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
         #[serde(deny_unknown_fields)]
         pub struct $name {
-            $($(#[$field_meta])* pub $field: $type,)*
+            $(
+                $(#[$field_meta])*
+                $(#[serde($default, skip_serializing_if = "is_default")])?
+                pub $field: $type,
+            )*
         })*
     };
 }
@@ -35,29 +44,21 @@ kind! {
         /// The course title.
         title: String,
         /// The academic term.
-        #[serde(default, skip_serializing_if = "is_default")]
-        term: String,
+        term: String = default,
         /// The IANA name of the course's time zone.
-        #[serde(default, skip_serializing_if = "is_default")]
-        time_zone: String,
+        time_zone: String = default,
         /// The syllabus, in Markdown.
-        #[serde(default, skip_serializing_if = "is_default")]
-        syllabus: String,
+        syllabus: String = default,
         /// The grace period after a due date, in seconds.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        grace_seconds: Option<u32>,
+        grace_seconds: Option<u32> = default,
         /// The storage quota for each student, in bytes.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        student_quota_bytes: Option<u64>,
+        student_quota_bytes: Option<u64> = default,
         /// The storage quota for the whole course, in bytes.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        course_quota_bytes: Option<u64>,
+        course_quota_bytes: Option<u64> = default,
         /// The tutor's mode, if it is set: `on`, `review`, `off`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        tutor_mode: Option<String>,
+        tutor_mode: Option<String> = default,
         /// Guidance for the tutor's language model.
-        #[serde(default, skip_serializing_if = "is_default")]
-        tutor_notes: String,
+        tutor_notes: String = default,
     }
     /// A section other than the default section that every course has.
     Section {
@@ -69,11 +70,9 @@ kind! {
         /// The set's name, unique in the course.
         name: String,
         /// The maximum number of members per team, or 0 for no limit.
-        #[serde(default, skip_serializing_if = "is_default")]
-        max_size: u32,
+        max_size: u32 = default,
         /// Whether students may join and leave teams themselves.
-        #[serde(default, skip_serializing_if = "is_default")]
-        sign_up: bool,
+        sign_up: bool = default,
     }
     /// An assignment group.
     Group {
@@ -82,59 +81,46 @@ kind! {
         /// The group's display name.
         name: String,
         /// The group's weight in hundredths of a percent, or 0 if it has no weight.
-        #[serde(default, skip_serializing_if = "is_default", with = "percent")]
-        weight: u32,
+        #[serde(with = "percent")]
+        weight: u32 = default,
         /// The number of lowest scores to drop.
-        #[serde(default, skip_serializing_if = "is_default")]
-        drop_lowest: u32,
+        drop_lowest: u32 = default,
         /// The number of highest scores to drop.
-        #[serde(default, skip_serializing_if = "is_default")]
-        drop_highest: u32,
+        drop_highest: u32 = default,
         /// The slugs of assignments whose scores are never dropped.
-        #[serde(default, skip_serializing_if = "is_default")]
-        never_drop: Vec<String>,
+        never_drop: Vec<String> = default,
         /// Whether the group is extra credit, which can only raise a grade.
-        #[serde(default, skip_serializing_if = "is_default")]
-        bonus: bool,
+        bonus: bool = default,
         /// The late rule, if the group has its own.
-        #[serde(default, skip_serializing_if = "Option::is_none", with = "crate::late_rule")]
-        late_rule: Option<LateRule>,
+        #[serde(with = "crate::late_rule")]
+        late_rule: Option<LateRule> = default,
     }
     /// The rules for calculating grades.
     Policy {
         /// The grading scheme, from high to low.
-        #[serde(default, skip_serializing_if = "is_default")]
-        levels: Vec<Level>,
+        levels: Vec<Level> = default,
         /// The calculated columns.
-        #[serde(default, skip_serializing_if = "is_default")]
-        columns: Vec<Column>,
+        columns: Vec<Column> = default,
         /// The rows of the result table, each as `LABEL: CONDITION`.
-        #[serde(default, skip_serializing_if = "is_default")]
-        results: Vec<String>,
+        results: Vec<String> = default,
         /// Whether totals are shown in points.
-        #[serde(default, skip_serializing_if = "is_default")]
-        show_points: bool,
+        show_points: bool = default,
         /// The deduction for late work. [`normalize`](crate::normalize()) moves it to `late_rule`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        late: Option<LatePolicy>,
+        late: Option<LatePolicy> = default,
         /// The score that missing work gets automatically, in hundredths of a percent.
-        #[serde(default, skip_serializing_if = "Option::is_none", with = "percent::optional")]
-        missing: Option<u32>,
+        #[serde(with = "percent::optional")]
+        missing: Option<u32> = default,
         /// The number of late days that each student may use.
-        #[serde(default, skip_serializing_if = "is_default")]
-        late_days: u32,
+        late_days: u32 = default,
         /// The course's late rule.
-        #[serde(default, skip_serializing_if = "Option::is_none", with = "crate::late_rule")]
-        late_rule: Option<LateRule>,
+        #[serde(with = "crate::late_rule")]
+        late_rule: Option<LateRule> = default,
         /// The allowances besides the late days.
-        #[serde(default, skip_serializing_if = "is_default")]
-        allowances: Vec<Units>,
+        allowances: Vec<Units> = default,
         /// The days of the weekend, from 1 for Monday. Empty means Saturday and Sunday.
-        #[serde(default, skip_serializing_if = "is_default")]
-        weekend: Vec<u32>,
+        weekend: Vec<u32> = default,
         /// The holidays, such as `2026-12-25`. Shifting a course's dates doesn't move them.
-        #[serde(default, skip_serializing_if = "is_default")]
-        holidays: Vec<String>,
+        holidays: Vec<String> = default,
     }
     /// A number of units of an allowance.
     Units {
@@ -167,20 +153,19 @@ kind! {
         /// The length of an interval: `hour` or `day`.
         every: String,
         /// Deductions never take the score below this value. The unit is hundredths of a percent of the maximum points.
-        #[serde(default, skip_serializing_if = "is_default", with = "percent")]
-        floor: u32,
+        #[serde(with = "percent")]
+        floor: u32 = default,
     }
     /// A course module. Modules are listed in course order, and a material refers to its module by position in that
     /// list.
     Module {
         /// The key in the course's folder. If empty, [`normalize`](crate::normalize()) generates one.
-        #[serde(default, skip_serializing_if = "is_default")]
-        key: String,
+        key: String = default,
         /// The module's name.
         name: String,
         /// When the module is released. `None` means immediately.
-        #[serde(default, skip_serializing_if = "Option::is_none", with = "time")]
-        release_at: Option<i64>,
+        #[serde(with = "time")]
+        release_at: Option<i64> = default,
     }
     /// A file of a course, without its content.
     StoredFile {
@@ -191,8 +176,7 @@ kind! {
         /// The BLAKE3 digest in lowercase hexadecimal.
         digest: String,
         /// True if the file is executable.
-        #[serde(default, skip_serializing_if = "is_default")]
-        executable: bool,
+        executable: bool = default,
     }
     /// A course material, such as lecture notes.
     Material {
@@ -201,11 +185,10 @@ kind! {
         /// The material's title.
         title: String,
         /// The position of the material's module, starting at 1. `None` if the material isn't in a module.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        module: Option<usize>,
+        module: Option<usize> = default,
         /// When the material is released. `None` means that the material is released at the same time as its module.
-        #[serde(default, skip_serializing_if = "Option::is_none", with = "time")]
-        release_at: Option<i64>,
+        #[serde(with = "time")]
+        release_at: Option<i64> = default,
         /// The file with the material's content.
         file: StoredFile,
     }
@@ -216,144 +199,109 @@ kind! {
         /// The assignment's title.
         title: String,
         /// The task description, in Markdown.
-        #[serde(default, skip_serializing_if = "is_default")]
-        description: String,
+        description: String = default,
         /// The maximum points. For a quiz, this is the sum of its questions' points.
         #[serde(with = "points")]
         points: i64,
         /// When the assignment opens. `None` means immediately.
-        #[serde(default, skip_serializing_if = "Option::is_none", with = "time")]
-        unlock_at: Option<i64>,
+        #[serde(with = "time")]
+        unlock_at: Option<i64> = default,
         /// When the assignment is due. `None` if it has no due date.
-        #[serde(default, skip_serializing_if = "Option::is_none", with = "time")]
-        due_at: Option<i64>,
+        #[serde(with = "time")]
+        due_at: Option<i64> = default,
         /// When the assignment closes. `None` if it never closes.
-        #[serde(default, skip_serializing_if = "Option::is_none", with = "time")]
-        lock_at: Option<i64>,
+        #[serde(with = "time")]
+        lock_at: Option<i64> = default,
         /// The accepted submission types: either `quiz` alone, or any of `text`, `files`, `directory`, `on_paper` and
         /// `none`.
         submission_types: Vec<String>,
         /// The allowed file extensions, without the dot. If empty, all are allowed.
-        #[serde(default, skip_serializing_if = "is_default")]
-        allowed_extensions: Vec<String>,
+        allowed_extensions: Vec<String> = default,
         /// The maximum size of a submitted file, or 0 for the server's limit.
-        #[serde(default, skip_serializing_if = "is_default")]
-        max_file_bytes: u64,
+        max_file_bytes: u64 = default,
         /// The maximum size of a text submission, or 0 for the default of 1 MiB.
-        #[serde(default, skip_serializing_if = "is_default")]
-        max_text_bytes: u64,
+        max_text_bytes: u64 = default,
         /// The maximum number of attempts, or 0 for no limit.
-        #[serde(default, skip_serializing_if = "is_default")]
-        allowed_attempts: u32,
+        allowed_attempts: u32 = default,
         /// Whether grades stay hidden until they are posted.
-        #[serde(default, skip_serializing_if = "is_default")]
-        post_manually: bool,
+        post_manually: bool = default,
         /// Whether students can see the assignment.
-        #[serde(default, skip_serializing_if = "is_default")]
-        published: bool,
+        published: bool = default,
         /// The slug of the assignment's group, if it has one.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        group: Option<String>,
+        group: Option<String> = default,
         /// Files provided to students with the assignment.
-        #[serde(default, skip_serializing_if = "is_default")]
-        attachments: Vec<StoredFile>,
+        attachments: Vec<StoredFile> = default,
         /// The lowercase name of the highest level of help that the tutor may give. `None` if no level is set.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        tutor_ceiling: Option<String>,
+        tutor_ceiling: Option<String> = default,
         /// Guidance for the tutor's language model.
-        #[serde(default, skip_serializing_if = "is_default")]
-        tutor_notes: String,
+        tutor_notes: String = default,
         /// The topics that the assignment covers.
-        #[serde(default, skip_serializing_if = "is_default")]
-        topics: Vec<String>,
+        topics: Vec<String> = default,
         /// Whether students' names are hidden from graders until grades are posted.
-        #[serde(default, skip_serializing_if = "is_default")]
-        anonymous_grading: bool,
+        anonymous_grading: bool = default,
         /// Whether submitting earns all points.
-        #[serde(default, skip_serializing_if = "is_default")]
-        points_for_submitting: bool,
+        points_for_submitting: bool = default,
         /// Whether students can ask for a check-off in the help queue.
-        #[serde(default, skip_serializing_if = "is_default")]
-        check_off: bool,
+        check_off: bool = default,
         /// Whether the starter code may pass all tests.
-        #[serde(default, skip_serializing_if = "is_default")]
-        starter_passes: bool,
+        starter_passes: bool = default,
         /// The formula that students must meet before they can submit.
-        #[serde(default, skip_serializing_if = "is_default")]
-        prerequisite: String,
+        prerequisite: String = default,
         /// The deadline for regrade requests. `None` means until the course ends.
-        #[serde(default, skip_serializing_if = "Option::is_none", with = "time")]
-        regrades_until: Option<i64>,
+        #[serde(with = "time")]
+        regrades_until: Option<i64> = default,
         /// The name of the team set whose teams submit together. `None` for individual work.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        team_set: Option<String>,
+        team_set: Option<String> = default,
         /// The names of the sections that get the assignment. Empty for everyone.
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        sections: Vec<String>,
+        sections: Vec<String> = default,
         /// The late rule, if the assignment has its own.
-        #[serde(default, skip_serializing_if = "Option::is_none", with = "crate::late_rule")]
-        late_rule: Option<LateRule>,
+        #[serde(with = "crate::late_rule")]
+        late_rule: Option<LateRule> = default,
         /// What the assignment costs, if it is a retake.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        retake: Option<Units>,
+        retake: Option<Units> = default,
         /// Each student's time from their own start, or 0 for no limit.
-        #[serde(default, skip_serializing_if = "is_default")]
-        time_limit_seconds: u32,
+        time_limit_seconds: u32 = default,
         /// The code that starts a timed assignment. Folders, archives and bases only say that there is one.
-        #[serde(default, skip_serializing_if = "is_default")]
-        access_code: String,
+        access_code: String = default,
         /// Whether students can't use the forum, practise or ask the tutor while their time runs.
-        #[serde(default, skip_serializing_if = "is_default")]
-        exam: bool,
+        exam: bool = default,
     }
     /// An assignment's automatic tests.
     Checker {
         /// The slug of the assignment.
         assignment: String,
         /// The files of the tests, unpacked.
-        #[serde(default, skip_serializing_if = "is_default")]
-        tests: Vec<StoredFile>,
+        tests: Vec<StoredFile> = default,
         /// The files of the tests that students can run themselves, unpacked.
-        #[serde(default, skip_serializing_if = "is_default")]
-        public: Vec<StoredFile>,
+        public: Vec<StoredFile> = default,
         /// How the results are used: `grade`, `shown` or `criteria`.
         scores: String,
         /// The tests that score each rubric criterion, by the criterion's key.
-        #[serde(default, skip_serializing_if = "is_default")]
-        criteria: BTreeMap<String, Vec<String>>,
+        criteria: BTreeMap<String, Vec<String>> = default,
         /// The score that earns all points, or 0 if it equals the assignment's points.
-        #[serde(default, skip_serializing_if = "is_default", with = "points")]
-        total: i64,
+        #[serde(with = "points")]
+        total: i64 = default,
         /// What a solution showed the tests to be worth, or 0. New tests without `total` start with this total.
-        #[serde(default, skip_serializing_if = "is_default", with = "points")]
-        tests_maximum: i64,
+        #[serde(with = "points")]
+        tests_maximum: i64 = default,
         /// Whether the attempt with the best result counts.
-        #[serde(default, skip_serializing_if = "is_default")]
-        best_counts: bool,
+        best_counts: bool = default,
         /// The number of results that a student can see in a day, or 0 for no limit.
-        #[serde(default, skip_serializing_if = "is_default")]
-        results_per_day: u32,
+        results_per_day: u32 = default,
         /// How often a day a student can run the public tests on a runner, if not the default.
-        #[serde(default, skip_serializing_if = "is_default")]
-        runs_per_day: Option<u32>,
+        runs_per_day: Option<u32> = default,
         /// The image that the tests run in, if not the runner's default.
-        #[serde(default, skip_serializing_if = "is_default")]
-        image: String,
+        image: String = default,
         /// Whether the tests get the git history of pushed work.
-        #[serde(default, skip_serializing_if = "is_default")]
-        history: bool,
+        history: bool = default,
         /// The limit on processor time, or 0 for the runner's default.
-        #[serde(default, skip_serializing_if = "is_default")]
-        cpu_seconds: u32,
+        cpu_seconds: u32 = default,
         /// The limit on elapsed time, or 0 for the runner's default.
-        #[serde(default, skip_serializing_if = "is_default")]
-        wall_seconds: u32,
+        wall_seconds: u32 = default,
         /// The limit on memory, or 0 for the runner's default.
-        #[serde(default, skip_serializing_if = "is_default")]
-        memory_mib: u32,
+        memory_mib: u32 = default,
         /// The limit on processes, or 0 for the runner's default.
-        #[serde(default, skip_serializing_if = "is_default")]
-        processes: u32,
+        processes: u32 = default,
     }
     /// An assignment's grading criteria.
     Rubric {
@@ -375,41 +323,30 @@ kind! {
         /// The name of the section.
         section: String,
         /// Replaces the opening date.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        unlock: Option<Moved>,
+        unlock: Option<Moved> = default,
         /// Replaces the due date.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        due: Option<Moved>,
+        due: Option<Moved> = default,
         /// Replaces the closing date.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        lock: Option<Moved>,
+        lock: Option<Moved> = default,
         /// Attempts allowed in addition to the assignment's limit.
-        #[serde(default, skip_serializing_if = "is_default")]
-        extra_attempts: u32,
+        extra_attempts: u32 = default,
         /// Whether the assignment's prerequisite is waived.
-        #[serde(default, skip_serializing_if = "is_default")]
-        admitted: bool,
+        admitted: bool = default,
         /// Whether the section is excused from the assignment.
-        #[serde(default, skip_serializing_if = "is_default")]
-        excused: bool,
+        excused: bool = default,
         /// Seconds added to a quiz's time limit.
-        #[serde(default, skip_serializing_if = "is_default")]
-        extra_seconds: u32,
+        extra_seconds: u32 = default,
     }
     /// A question in the question bank. Its number is its position in the list.
     Item {
         /// The key in the course's folder. If empty, [`normalize`](crate::normalize()) generates one.
-        #[serde(default, skip_serializing_if = "is_default")]
-        key: String,
+        key: String = default,
         /// Whether the question is archived. Quizzes don't draw archived questions.
-        #[serde(default, skip_serializing_if = "is_default")]
-        archived: bool,
+        archived: bool = default,
         /// Whether the question was drafted by a language model and hasn't been approved yet.
-        #[serde(default, skip_serializing_if = "is_default")]
-        drafted: bool,
+        drafted: bool = default,
         /// Whether students may use the question for practice.
-        #[serde(default, skip_serializing_if = "is_default")]
-        practice: bool,
+        practice: bool = default,
         /// The question, in the format of an `[[item]]` table for `item add`.
         item: toml::Table,
     }
@@ -428,18 +365,15 @@ kind! {
     /// An announcement.
     Announcement {
         /// The key in the course's folder. If empty, [`normalize`](crate::normalize()) generates one.
-        #[serde(default, skip_serializing_if = "is_default")]
-        key: String,
+        key: String = default,
         /// The announcement's title.
         title: String,
         /// The announcement's text, in Markdown.
-        #[serde(default, skip_serializing_if = "is_default")]
-        body: String,
+        body: String = default,
         /// When the announcement was posted in the exported course.
-        #[serde(default, skip_serializing_if = "Option::is_none", with = "time")]
-        posted_at: Option<i64>,
+        #[serde(with = "time")]
+        posted_at: Option<i64> = default,
         /// The names of the sections that get the announcement, or empty for everyone.
-        #[serde(default, skip_serializing_if = "is_default")]
-        sections: Vec<String>,
+        sections: Vec<String> = default,
     }
 }
