@@ -8,7 +8,7 @@ use crate::access::context::{Audience, Tx};
 use crate::records::anonymous::{self, BATCH, SHORT_TRIES};
 use crate::records::submission;
 use crate::rules::{audit, schedule};
-use crate::store::phrases;
+use crate::store::phrases::{self, Value};
 use crate::store::prelude::*;
 
 /// Assigns an anonymous number to a submitter who doesn't have one yet. Does nothing unless the assignment is graded
@@ -89,15 +89,16 @@ pub(crate) fn write_audit(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
     user_id: &UserId,
-    entry: audit::Entry<'_>,
+    mut entry: audit::Entry<'_>,
 ) -> StoreResult<()> {
     if !anonymous::is_active(assignment) {
-        audit::write(tx, entry);
+        entry.write(tx);
         return Ok(());
     }
     let number = anonymous::by_number(anonymous::number(&*tx.store, assignment.id(), user_id)?).username;
-    let named = phrases::render(&entry.subject.to_words());
+    let named = phrases::render(&entry.subject);
     let subject = format!("{} {number}", named.rsplit_once(' ').map_or(&*named, |(before, _)| before));
-    audit::write_with_hidden_student(tx, audit::Entry { subject: &subject, ..entry }, assignment.id(), user_id);
+    entry.subject = subject.to_words();
+    audit::write_with_hidden_student(tx, entry, assignment.id(), user_id);
     Ok(())
 }

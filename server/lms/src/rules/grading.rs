@@ -270,7 +270,7 @@ impl Report<'_> {
     ) -> Result<()> {
         let Self { student, action, reason } = *self;
         let subject = format!("{}/{} {}", course.slug, assignment.slug, student.username);
-        let entry = audit::Entry { course_id: course.id(), action, subject: &subject, before, after, reason };
+        let entry = audit::Entry::new(course.id(), action, &subject).before(before).after(after).reason(reason);
         Ok(anonymity::write_audit(tx, assignment, student.user_id(), entry)?)
     }
 }

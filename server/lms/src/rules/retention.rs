@@ -9,7 +9,7 @@ use lectern_proto::v1::EventKind;
 
 use crate::access::context::{Audience, Tx};
 use crate::records::retention;
-use crate::rules::audit::{self, Entry};
+use crate::rules::audit::Entry;
 use crate::rules::{deletion, schedule};
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
@@ -70,13 +70,6 @@ fn delete(tx: &mut Tx<'_, '_>, mut course: CourseRecord) -> StoreResult<()> {
     course.retention = Some(CourseRetentionRecord { deleted_at_ms, ..course.retention.unwrap_or_default() });
     tx.put(tables::Courses, course.id(), &course);
     tx.event(EventKind::Course, course.id(), &course.course_id, Audience::Course);
-    let entry = Entry {
-        course_id: course.id(),
-        action: "course.work",
-        subject: &course.slug,
-        after: &audit_messages::work_begins_to_go(),
-        ..Entry::default()
-    };
-    audit::write(tx, entry);
+    Entry::new(course.id(), "course.work", &course.slug).after(&audit_messages::work_begins_to_go()).write(tx);
     deletion::begin(tx, &deletion::Scope::Everybody { course_id: course.id(), with_grades: false })
 }

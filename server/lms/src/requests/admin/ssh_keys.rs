@@ -7,7 +7,7 @@ use lectern_proto::v1::{self, SshKey, User, UserState};
 use crate::access::context::{Tx, View};
 use crate::records::account;
 use crate::requests::admin::{auth, identities};
-use crate::rules::audit::{self, Entry};
+use crate::rules::audit::Entry;
 use crate::store::prelude::*;
 use crate::store::{limits, lookup, validate};
 
@@ -60,7 +60,7 @@ pub(crate) fn remove_ssh_key(
     let owner = record.ok_or_else(because::no_ssh_key)?.user_id().to_owned();
     if owner != me {
         let subject = lookup::person(tx.store, &owner)?.username;
-        audit::write(tx, Entry { action: "key.remove", subject: &subject, ..Entry::default() });
+        Entry::for_cluster("key.remove", &subject).write(tx);
     }
     remove(tx, &owner, fingerprint);
     for token in auth::tokens_of(tx.store, &owner)?.iter().filter(|token| token.ssh_key == *fingerprint) {

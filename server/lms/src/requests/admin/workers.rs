@@ -13,7 +13,7 @@ use crate::access::context::Tx;
 use crate::records::account;
 use crate::records::checks::queue;
 use crate::requests::admin::{accounts, auth};
-use crate::rules::audit::{self, Entry};
+use crate::rules::audit::Entry;
 use crate::rules::checks::leases;
 use crate::store::prelude::*;
 
@@ -52,7 +52,7 @@ pub(crate) fn admit_worker(tx: &mut Tx<'_, '_>, request: &AdmitWorker) -> Result
         record.user = Some(user);
         record.ever_activated = true;
         accounts::save(tx, &record);
-        audit::write(tx, Entry { action: "account.join", subject: &username, ..Entry::default() });
+        Entry::for_cluster("account.join", &username).write(tx);
         token
     };
     let expires_at_ms = token.expires_at_ms;

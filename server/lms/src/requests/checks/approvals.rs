@@ -71,14 +71,6 @@ pub(crate) fn trust_checkers(
     }
     let change =
         if request.trusted { audit_messages::checkers_trusted() } else { audit_messages::checkers_not_trusted() };
-    let entry = audit::Entry {
-        course_id: course.id(),
-        action: "checker.set",
-        subject: &course.slug,
-        before: &"",
-        after: &change,
-        reason: &reason,
-    };
-    audit::write(tx, entry);
+    audit::Entry::new(course.id(), "checker.set", &course.slug).after(&change).reason(&reason).write(tx);
     Ok(v1::TrustCheckersResponse {})
 }

@@ -71,13 +71,9 @@ pub(crate) fn retest_attempt(
     };
     retest::start(tx, &record, &submission)?;
 
-    let entry = audit::Entry {
-        course_id: access.course.id(),
-        action: "checker.rerun",
-        subject: &format!("{}/{} {}", access.course.slug, assignment.slug, student.username),
-        after: &audit_messages::rerun_started(&record.version),
-        ..audit::Entry::default()
-    };
+    let subject = format!("{}/{} {}", access.course.slug, assignment.slug, student.username);
+    let entry = audit::Entry::new(access.course.id(), "checker.rerun", &subject)
+        .after(&audit_messages::rerun_started(&record.version));
     anonymity::write_audit(tx, &assignment, student.user_id(), entry)?;
     Ok(v1::RetestAttemptResponse {})
 }
@@ -125,15 +121,10 @@ fn write_audit(
     change: &Words,
     reason: &str,
 ) {
-    let entry = audit::Entry {
-        course_id: access.course.id(),
-        action: "checker.rerun",
-        subject: &format!("{}/{}", access.course.slug, assignment.slug),
-        after: change,
-        reason: &reason,
-        ..audit::Entry::default()
-    };
-    audit::write(tx, entry);
+    audit::Entry::new(access.course.id(), "checker.rerun", &format!("{}/{}", access.course.slug, assignment.slug))
+        .after(change)
+        .reason(&reason)
+        .write(tx);
 }
 
 pub(crate) fn to_proto(store: &dyn Store, rerun: &RerunRecord) -> StoreResult<v1::Rerun> {

@@ -67,15 +67,11 @@ pub(crate) fn set_checker(tx: &mut Tx<'_, '_>, request: &v1::SetCheckerRequest) 
     tx.put(tables::Checkers, assignment.id(), &checker);
     let assignment = set_checker_flag(tx, assignment);
     let former = audit_messages::version(&current);
-    let entry = audit::Entry {
-        course_id: access.course.id(),
-        action: "checker.set",
-        subject: &format!("{}/{}", access.course.slug, assignment.slug),
-        before: if current == 0 { &"" } else { &former },
-        after: &change,
-        reason: &reason,
-    };
-    audit::write(tx, entry);
+    audit::Entry::new(access.course.id(), "checker.set", &format!("{}/{}", access.course.slug, assignment.slug))
+        .before(if current == 0 { &"" } else { &former })
+        .after(&change)
+        .reason(&reason)
+        .write(tx);
     for version in [current, checker.version] {
         let bundle = checker::version(&*tx.store, assignment.id(), version)?.bundle;
         bundle::delete_unused(tx, assignment.id(), bundle)?;

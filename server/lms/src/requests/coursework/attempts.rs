@@ -193,14 +193,11 @@ fn choose(
     }
 
     let username = lookup::person(&*tx.store, user_id)?.username;
-    let entry = audit::Entry {
-        course_id: access.course.id(),
-        action: "submission.choose",
-        subject: &format!("{}/{} {username}", access.course.slug, assignment.slug),
-        before: &effective_attempt::describe(&before.counted),
-        after: &effective_attempt::describe(&after.counted),
-        reason: &choice.reason,
-    };
+    let subject = format!("{}/{} {username}", access.course.slug, assignment.slug);
+    let entry = audit::Entry::new(access.course.id(), "submission.choose", &subject)
+        .before(&effective_attempt::describe(&before.counted))
+        .after(&effective_attempt::describe(&after.counted))
+        .reason(&choice.reason);
     anonymity::write_audit(tx, assignment, user_id, entry)?;
     let audience = Audience::UserAndStaff(user_id.into());
     tx.event(EventKind::Submission, access.course.id(), &assignment.assignment_id, audience);

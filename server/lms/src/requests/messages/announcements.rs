@@ -114,15 +114,10 @@ fn replace(
     tx.put(tables::Announcements, (course_id, &record.announcement_id), record);
     let title = &record.title;
     let after = if record.body == before.body { title.to_words() } else { audit_messages::other_text(title) };
-    let entry = audit::Entry {
-        course_id,
-        action: "announcement.update",
-        subject: &access.course.slug,
-        before: &before.title,
-        after: &after,
-        ..audit::Entry::default()
-    };
-    audit::write(tx, entry);
+    audit::Entry::new(course_id, "announcement.update", &access.course.slug)
+        .before(&before.title)
+        .after(&after)
+        .write(tx);
     notify_watchers(tx, record);
     Ok(())
 }
@@ -141,14 +136,7 @@ pub(crate) fn delete_announcement(
     let course_id = access.course.id();
     usage::free_text(tx, course_id, None, text_size(&record))?;
     tx.delete(tables::Announcements, (course_id, &record.announcement_id));
-    let entry = audit::Entry {
-        course_id,
-        action: "announcement.delete",
-        subject: &access.course.slug,
-        before: &record.title,
-        ..audit::Entry::default()
-    };
-    audit::write(tx, entry);
+    audit::Entry::new(course_id, "announcement.delete", &access.course.slug).before(&record.title).write(tx);
     notify_watchers(tx, &record);
     Ok(v1::DeleteAnnouncementResponse {})
 }

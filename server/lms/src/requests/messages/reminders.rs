@@ -41,14 +41,7 @@ pub(crate) fn remind_students(
     mail::mark_subject(tx, course_id, &format!("reminder-{}", record.assignment_id))?;
 
     let subject = format!("{}/{}", access.course.slug, record.slug);
-    let entry = audit::Entry {
-        course_id,
-        action: "assignment.remind",
-        subject: &subject,
-        after: &request.section,
-        ..audit::Entry::default()
-    };
-    audit::write(tx, entry);
+    audit::Entry::new(course_id, "assignment.remind", &subject).after(&request.section).write(tx);
     Ok(v1::RemindStudentsResponse { students })
 }
 

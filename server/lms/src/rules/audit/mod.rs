@@ -1,6 +1,6 @@
 //! The audit trail: who changed what, when and why.
 
-use lectern_proto::internal::v1::AuditRecord;
+use lectern_proto::internal::v1::{AuditRecord, Words};
 use lectern_proto::v1::EventKind;
 
 use crate::access::context::{Audience, Tx};
@@ -8,32 +8,51 @@ use crate::store::phrases;
 use crate::store::phrases::Value;
 use crate::store::prelude::*;
 
-/// A change to record in the audit trail.
-#[derive(Clone)]
+/// A change to record in the audit trail. The old value, the new value and the reason are empty until they are set.
+#[must_use]
 pub struct Entry<'a> {
     /// The course id, or empty for a cluster-wide change.
-    pub course_id: &'a CourseId,
+    course_id: &'a CourseId,
     /// The action, such as `grade.set`.
-    pub action: &'a str,
+    action: &'a str,
     /// The object that was changed, such as `cs101/hw1 ada`.
-    pub subject: &'a dyn Value,
-    /// The old value, or empty if there was none.
-    pub before: &'a dyn Value,
-    /// The new value.
-    pub after: &'a dyn Value,
-    /// The reason for the change: either the actor's own text or a predefined message.
-    pub reason: &'a dyn Value,
+    pub subject: Words,
+    before: Words,
+    after: Words,
+    reason: Words,
 }
 
-impl Default for Entry<'_> {
-    fn default() -> Self {
-        Self { course_id: CourseId::EMPTY, action: "", subject: &"", before: &"", after: &"", reason: &"" }
+impl<'a> Entry<'a> {
+    /// Starts an entry about a change in a course.
+    pub fn new(course_id: &'a CourseId, action: &'a str, subject: &dyn Value) -> Self {
+        let subject = subject.to_words();
+        Self { course_id, action, subject, before: Words::default(), after: Words::default(), reason: Words::default() }
     }
-}
 
-/// Writes an audit entry with the current command's actor and time.
-pub fn write(tx: &mut Tx<'_, '_>, entry: Entry<'_>) {
-    write_with_hidden_student(tx, entry, AssignmentId::EMPTY, UserId::EMPTY);
+    /// Starts an entry about a change that belongs to no course.
+    pub fn for_cluster(action: &'a str, subject: &dyn Value) -> Self {
+        Self::new(CourseId::EMPTY, action, subject)
+    }
+
+    /// Sets the old value.
+    pub fn before(self, value: &dyn Value) -> Self {
+        Self { before: value.to_words(), ..self }
+    }
+
+    /// Sets the new value.
+    pub fn after(self, value: &dyn Value) -> Self {
+        Self { after: value.to_words(), ..self }
+    }
+
+    /// Sets the reason for the change: either the actor's own text or a predefined message.
+    pub fn reason(self, reason: &dyn Value) -> Self {
+        Self { reason: reason.to_words(), ..self }
+    }
+
+    /// Writes the entry with the current command's actor and time.
+    pub fn write(self, tx: &mut Tx<'_, '_>) {
+        write_with_hidden_student(tx, self, AssignmentId::EMPTY, UserId::EMPTY);
+    }
 }
 
 /// Writes an audit entry whose subject hides the student's name. The assignment and user ids are stored in hidden
@@ -46,7 +65,7 @@ pub(crate) fn write_with_hidden_student(
 ) {
     let audit_id = tx.ids.next_id();
     let [(subject, subject_words), (before, before_words), (after, after_words), (reason, reason_words)] =
-        [entry.subject, entry.before, entry.after, entry.reason].map(|value| phrases::to_stored(value.to_words()));
+        [entry.subject, entry.before, entry.after, entry.reason].map(phrases::to_stored);
     let scope = if entry.course_id.is_empty() { CourseId::NONE } else { entry.course_id };
     let record = AuditRecord {
         audit_id: audit_id.clone(),

@@ -15,7 +15,7 @@ use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::v1::EventKind;
 
 use crate::access::context::{Audience, Tx};
-use crate::rules::audit::{self, Entry};
+use crate::rules::audit::Entry;
 use crate::rules::{disk_purge, schedule};
 use crate::store::keys::Parts as _;
 use crate::store::lookup;
@@ -227,16 +227,7 @@ fn finish(tx: &mut Tx<'_, '_>, cursor: &ScheduledDeletion) -> StoreResult<()> {
     tx.event(EventKind::Thread, cursor.course_id(), "", Audience::Course);
     if (cursor.user_id.is_empty() && !cursor.repeated) || cursor.submissions + cursor.threads > 0 {
         let after = &audit_messages::work_is_gone(&cursor.submissions, &cursor.threads);
-        audit::write(
-            tx,
-            Entry {
-                course_id: cursor.course_id(),
-                action: "course.work",
-                subject: &subject,
-                after,
-                ..Entry::default()
-            },
-        );
+        Entry::new(cursor.course_id(), "course.work", &subject).after(after).write(tx);
     }
     Ok(())
 }

@@ -19,15 +19,7 @@ pub(crate) fn audit_changes(
     let course = &access.course;
     let mut write_if_changed = |action: &str, subject: &str, before: &str, after: &str| {
         if before != after {
-            let entry = audit::Entry {
-                course_id: course.id(),
-                action,
-                subject: &subject,
-                before: &before,
-                after: &after,
-                reason: &reason,
-            };
-            audit::write(tx, entry);
+            audit::Entry::new(course.id(), action, &subject).before(&before).after(&after).reason(&reason).write(tx);
         }
     };
 

@@ -226,9 +226,7 @@ fn write_audit(
     reason: &Words,
 ) {
     let subject = format!("{}/{}", course.slug, assignment.slug);
-    let entry =
-        audit::Entry { course_id: course.id(), action: "grade.missing", subject: &subject, before, after, reason };
-    audit::write(tx, entry);
+    audit::Entry::new(course.id(), "grade.missing", &subject).before(before).after(after).reason(reason).write(tx);
 }
 
 #[cfg(test)]

@@ -17,7 +17,7 @@ use crate::access::enrollment;
 use crate::records::{account, link};
 use crate::requests::admin::{auth, identities};
 use crate::requests::people::enrollments;
-use crate::rules::audit::{self, Entry};
+use crate::rules::audit::Entry;
 use crate::rules::unknown_fields;
 use crate::store::lookup::{self, CLUSTER_KEY};
 use crate::store::paging::{self, PageRequest};
@@ -106,7 +106,7 @@ pub(crate) fn create(tx: &mut Tx<'_, '_>, user: User, reason: &dyn Value) -> Use
     index_sis_id(tx, "", &user);
     let after = phrases::joined(", ", [names::state_invited()].into_iter().chain(right_names(user.rights)).collect());
     let subject = &user.username;
-    audit::write(tx, Entry { action: "account.create", subject, after: &after, reason, ..Entry::default() });
+    Entry::for_cluster("account.create", subject).after(&after).reason(reason).write(tx);
     let record = UserRecord { user: Some(user), ..UserRecord::default() };
     save(tx, &record);
     record
@@ -276,7 +276,7 @@ pub(crate) fn write_audit(tx: &mut Tx<'_, '_>, before: &User, after: &User, reas
     ];
     let subject = &before.username;
     for (action, before, after) in changes.iter().filter(|(_, before, after)| before != after) {
-        audit::write(tx, Entry { course_id: CourseId::EMPTY, action, subject, before, after, reason });
+        Entry::for_cluster(action, subject).before(before).after(after).reason(reason).write(tx);
     }
 }
 

@@ -23,7 +23,7 @@ use crate::access::context::{Tx, View};
 use crate::records::account::{self, state_label};
 use crate::requests::admin::{accounts, gates, identities, ssh_keys};
 use crate::requests::people::enrollments;
-use crate::rules::audit::{self, Entry};
+use crate::rules::audit::Entry;
 use crate::rules::schedule;
 use crate::store::hex::{from_hex, to_hex};
 use crate::store::paging::{self, PageRequest};
@@ -194,7 +194,7 @@ pub(crate) fn activate_account(tx: &mut Tx<'_, '_>, request: &ActivateAccount) -
     let is_first = !record.ever_activated;
     let action = if is_first { "account.activate" } else { "account.reset" };
     let (before, after) = (state_label(user.state()), state_label(UserState::Active));
-    audit::write(tx, Entry { action, subject: &user.username, before: &before, after: &after, ..Entry::default() });
+    Entry::for_cluster(action, &user.username).before(&before).after(&after).write(tx);
     user.set_state(UserState::Active);
     record.user = Some(user.clone());
     record.password_hash.clone_from(&request.password_hash);
@@ -268,7 +268,7 @@ pub(crate) fn revoke_token(tx: &mut Tx<'_, '_>, request: &RevokeTokenRequest) ->
     }
     if token.user_id != me {
         let subject = lookup::person(tx.store, token.user_id())?.username;
-        audit::write(tx, Entry { action: "token.revoke", subject: &subject, before: &token.name, ..Entry::default() });
+        Entry::for_cluster("token.revoke", &subject).before(&token.name).write(tx);
     }
     drop_token(tx, &token);
     Ok(RevokeTokenResponse {})

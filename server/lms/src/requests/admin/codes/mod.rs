@@ -17,7 +17,7 @@ use crate::records::account::{self, state_label};
 use crate::records::link;
 use crate::requests::admin::accounts;
 use crate::requests::admin::auth::{HASH_BYTES, require_lifetime};
-use crate::rules::audit::{self, Entry};
+use crate::rules::audit::Entry;
 use crate::store::lookup;
 use crate::store::prelude::*;
 
@@ -81,7 +81,7 @@ fn set_code(
     accounts::save(tx, &record);
     let user = record.user.unwrap_or_default();
     let action = if record.ever_activated { "account.reset-code" } else { "account.code" };
-    audit::write(tx, Entry { course_id, action, subject: &user.username, ..Entry::default() });
+    Entry::new(course_id, action, &user.username).write(tx);
     Ok(IssuedCode {
         person: Some(lookup::person(tx.store, user.id())?),
         sis_user_id: user.sis_user_id,

@@ -91,15 +91,10 @@ pub(crate) fn erase_user(tx: &mut Tx<'_, '_>, request: &v1::EraseUserRequest) ->
         tx.delete(tables::MailPeople, user.id());
     }
     let (erased, with_work) = (audit_messages::erased(), audit_messages::erased_with_work());
-    let entry = audit::Entry {
-        course_id: CourseId::EMPTY,
-        action: "account.erase",
-        subject: &user.username,
-        before: &"",
-        after: if request.with_work { &with_work } else { &erased },
-        reason: &reason,
-    };
-    audit::write(tx, entry);
+    audit::Entry::for_cluster("account.erase", &user.username)
+        .after(if request.with_work { &with_work } else { &erased })
+        .reason(&reason)
+        .write(tx);
     let index = tx.context.index;
     deletion::answers::begin(tx, user.id(), scopes.iter().filter(|scope| *scope != NO_ID).cloned().collect(), index)?;
     disk_purge::schedule_next(tx)?;

@@ -5,7 +5,7 @@ use lectern_proto::v1::{self, Gate};
 
 use crate::access::context::{Tx, View};
 use crate::requests::admin::auth;
-use crate::rules::audit::{self, Entry};
+use crate::rules::audit::Entry;
 use crate::store::phrases::because;
 use crate::store::refusal::{Failure, Result, refuse};
 use crate::store::tables::Prefix;
@@ -25,7 +25,7 @@ pub(crate) fn add_gate(tx: &mut Tx<'_, '_>, request: &AddGate) -> Result<v1::Add
     let gate = Gate { gate_id: tx.ids.next_id(), name: request.name.clone(), added_at_ms: tx.now_ms() };
     let record = GateRecord { gate: Some(gate.clone()), secret_hash: request.secret_hash.clone() };
     tx.put(tables::Gates, &gate.gate_id, &record);
-    audit::write(tx, Entry { action: "gate.add", subject: &gate.name, ..Entry::default() });
+    Entry::for_cluster("gate.add", &gate.name).write(tx);
     Ok(v1::AddGateResponse { gate: Some(gate), secret: String::new() })
 }
 
@@ -36,7 +36,7 @@ pub(crate) fn remove_gate(tx: &mut Tx<'_, '_>, request: &v1::RemoveGateRequest) 
     let gate = gate.ok_or_else(|| because::no_gate(&request.name))?;
     tx.delete(tables::Gates, &gate.gate_id);
     end_sign_ins(tx, &*gate.gate_id)?;
-    audit::write(tx, Entry { action: "gate.remove", subject: &gate.name, ..Entry::default() });
+    Entry::for_cluster("gate.remove", &gate.name).write(tx);
     Ok(v1::RemoveGateResponse {})
 }
 

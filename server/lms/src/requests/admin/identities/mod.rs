@@ -22,7 +22,7 @@ use crate::records::account::{self, state_label};
 use crate::records::link;
 use crate::requests::admin::{accounts, auth};
 use crate::requests::people::enrollments;
-use crate::rules::audit::{self, Entry};
+use crate::rules::audit::Entry;
 use crate::store::phrases::{Value, audit_messages};
 use crate::store::prelude::*;
 use crate::store::validate;
@@ -59,7 +59,7 @@ pub(crate) fn sign_in_with_claims(tx: &mut Tx<'_, '_>, claims: &SignInWithClaims
     if is_first {
         let subject = &user.username;
         let before = &state_label(user.state());
-        audit::write(tx, Entry { action: "account.activate", subject, before, after: &"active", ..Entry::default() });
+        Entry::for_cluster("account.activate", subject).before(before).after(&"active").write(tx);
         user.set_state(UserState::Active);
         record.ever_activated = true;
         clear_code(&mut record);
@@ -109,7 +109,7 @@ fn link_first_match(tx: &mut Tx<'_, '_>, claims: &SignInWithClaims) -> Result<Us
     let after = link::describe(&identity);
     put_link(tx, &mut record, identity);
     let username = record.user.clone().unwrap_or_default().username;
-    audit::write(tx, Entry { action: "account.link", subject: &username, after: &after, ..Entry::default() });
+    Entry::for_cluster("account.link", &username).after(&after).write(tx);
     accounts::save(tx, &record);
     Ok(record)
 }
@@ -177,7 +177,7 @@ pub(crate) fn revoke_credentials(tx: &mut Tx<'_, '_>, record: &mut UserRecord, r
     let user = record.user.clone().unwrap_or_default();
     clear_code(record);
     revoke_others(tx, user.id())?;
-    audit::write(tx, Entry { action: "account.sign-out", subject: &user.username, reason, ..Entry::default() });
+    Entry::for_cluster("account.sign-out", &user.username).reason(reason).write(tx);
     Ok(())
 }
 

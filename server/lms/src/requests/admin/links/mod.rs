@@ -9,7 +9,7 @@ use lectern_proto::v1::{self, UserState};
 use crate::access::context::{Tx, View};
 use crate::records::{account, link};
 use crate::requests::admin::{accounts, identities};
-use crate::rules::audit::{self, Entry};
+use crate::rules::audit::Entry;
 use crate::store::hex::to_hex;
 use crate::store::paging::{self, PageRequest};
 use crate::store::prelude::*;
@@ -66,7 +66,7 @@ pub(crate) fn link_account(tx: &mut Tx<'_, '_>, request: &v1::LinkAccountRequest
         identities::clear_code(&mut record);
     }
     let (subject, after) = (&user.username, &link::describe(&identity));
-    audit::write(tx, Entry { action: "account.link", subject, after, reason: &reason, ..Entry::default() });
+    Entry::for_cluster("account.link", subject).after(after).reason(&reason).write(tx);
     let link = link::to_proto(&record, &identity);
     identities::put_link(tx, &mut record, identity);
     link::lift_blocks(&mut record, &request.provider);
@@ -129,7 +129,7 @@ fn unlink(tx: &mut Tx<'_, '_>, record: &mut UserRecord, provider: &str, reason: 
     let Some(identity) = identities::take_link(tx, record, provider)? else { return Ok(None) };
     let before = record.user.clone().unwrap_or_default();
     let (subject, removed) = (&before.username, &link::describe(&identity));
-    audit::write(tx, Entry { action: "account.unlink", subject, before: removed, reason: &reason, ..Entry::default() });
+    Entry::for_cluster("account.unlink", subject).before(removed).reason(&reason).write(tx);
     if link::was_used(&identity) {
         identities::revoke_others(tx, before.user_id())?;
     }
@@ -196,9 +196,7 @@ fn relink(tx: &mut Tx<'_, '_>, record: &mut UserRecord, from: &str, to: &str, re
         after
     };
     let subject = &record.user.clone().unwrap_or_default().username;
-    let entry =
-        Entry { action: "account.link", subject, before: &before, after: &after, reason: &reason, ..Entry::default() };
-    audit::write(tx, entry);
+    Entry::for_cluster("account.link", subject).before(&before).after(&after).reason(&reason).write(tx);
     Ok(true)
 }
 

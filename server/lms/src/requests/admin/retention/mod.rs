@@ -8,7 +8,7 @@ use crate::access::context::{Audience, Tx, View};
 use crate::access::enrollment;
 use crate::records::gradebook_rows::Row;
 use crate::records::{account, retention, submission};
-use crate::rules::audit::{self, Entry};
+use crate::rules::audit::Entry;
 use crate::rules::{disk_purge, retention as watching, usage};
 use crate::store::phrases::audit_messages;
 use crate::store::prelude::*;
@@ -43,15 +43,10 @@ pub(crate) fn set_retention(
         tx.put(tables::Courses, course.id(), &course);
         watching::schedule_deletion(tx, &course)?;
         tx.event(EventKind::Course, course.id(), &course.course_id, Audience::Staff);
-        let entry = Entry {
-            course_id: course.id(),
-            action: "course.retention",
-            subject: &course.slug,
-            before: &describe_months(before.months),
-            after: &describe_months(request.months),
-            reason: &"",
-        };
-        audit::write(tx, entry);
+        Entry::new(course.id(), "course.retention", &course.slug)
+            .before(&describe_months(before.months))
+            .after(&describe_months(request.months))
+            .write(tx);
     }
     Ok(v1::SetRetentionResponse { retention: Some(to_proto(&*tx.store, &course)?) })
 }
@@ -74,9 +69,7 @@ fn set_rule(tx: &mut Tx<'_, '_>, request: &v1::SetRetentionRequest) -> Result<v1
             audit_messages::work_kept_at_least(&describe_months(Some(rule.months)), &rule.least_months)
         };
         let (subject, before, after) = ("students' work".to_owned(), describe(&before), describe(&rule));
-        let entry =
-            Entry { action: "retention.set", subject: &subject, before: &before, after: &after, ..Entry::default() };
-        audit::write(tx, entry);
+        Entry::for_cluster("retention.set", &subject).before(&before).after(&after).write(tx);
     }
     Ok(v1::SetRetentionResponse { retention: Some(to_proto(&*tx.store, &CourseRecord::default())?) })
 }
@@ -100,7 +93,7 @@ fn describe_months(months: Option<u32>) -> Words {
 /// Handles an operator's request to purge the disks. The purge starts as soon as running deletions have finished.
 pub(crate) fn purge_disks(tx: &mut Tx<'_, '_>, _: &PurgeDisks) -> Result<v1::PurgeDisksResponse> {
     disk_purge::run(tx)?;
-    audit::write(tx, Entry { action: "cluster.purge", subject: &"all nodes", ..Entry::default() });
+    Entry::for_cluster("cluster.purge", &"all nodes").write(tx);
     Ok(v1::PurgeDisksResponse { index: tx.context.index })
 }
 

@@ -84,7 +84,7 @@ fn emit_term_event(tx: &mut Tx<'_, '_>, term: &v1::Term) {
 
 fn write_audit(tx: &mut Tx<'_, '_>, action: &str, before: &dyn Value, after: &dyn Value) {
     let subject = audit_messages::all_terms();
-    audit::write(tx, audit::Entry { action, subject: &subject, before, after, ..audit::Entry::default() });
+    audit::Entry::for_cluster(action, &subject).before(before).after(after).write(tx);
 }
 
 /// Describes a term for the audit log, for example `Autumn 2026, 2026-09-01T00:00:00Z to 2027-01-31T22:59:59Z`.

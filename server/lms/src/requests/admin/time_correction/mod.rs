@@ -33,14 +33,10 @@ pub(crate) fn correct_time(tx: &mut Tx<'_, '_>, command: &CorrectTime) -> Result
         let before_index = tx.context.index;
         schedule_batch(tx, ScheduledTimeMark { from_ms, before_index, corrected_ms: now_ms, ..Default::default() });
     }
-    let entry = audit::Entry {
-        action: "time.correct",
-        subject: &audit_messages::cluster_time(),
-        before: &dates::rfc3339(before_ms),
-        after: &dates::rfc3339(now_ms),
-        ..audit::Entry::default()
-    };
-    audit::write(tx, entry);
+    audit::Entry::for_cluster("time.correct", &audit_messages::cluster_time())
+        .before(&dates::rfc3339(before_ms))
+        .after(&dates::rfc3339(now_ms))
+        .write(tx);
     Ok(())
 }
 

@@ -21,7 +21,7 @@ use crate::records::section_view::SectionView;
 use crate::records::{account, assignment, document, final_grade, term};
 use crate::requests::course::zone_change;
 use crate::requests::people::enrollments;
-use crate::rules::audit::{self, Entry};
+use crate::rules::audit::Entry;
 use crate::rules::deletion::{self, Scope};
 use crate::rules::quizzes::closing;
 use crate::rules::{deadline_sweep, formulas, grade_review, missing, preview, purge, retention, settle, usage};
@@ -80,8 +80,7 @@ pub(crate) fn create_course(tx: &mut Tx<'_, '_>, request: &CreateCourseRequest) 
     tx.put_raw(tables::CoursesBySlug, &course.slug, course_id.clone().into_bytes());
     tx.put(tables::Sections, (course.id(), &section_id), &section);
     tx.event(EventKind::Course, course.id(), &course_id, Audience::Staff);
-    let entry = Entry { course_id: course.id(), action: "course.create", subject: &course.slug, ..Entry::default() };
-    audit::write(tx, entry);
+    Entry::new(course.id(), "course.create", &course.slug).write(tx);
     let enrollment = EnrollmentRecord {
         course_id: course_id.clone(),
         user_id: instructor.user.unwrap_or_default().user_id,
@@ -288,7 +287,7 @@ fn write_audit(tx: &mut Tx<'_, '_>, before: &CourseRecord, after: &CourseRecord)
     ];
     for (action, from, to) in changes.into_iter().filter(|(_, from, to)| from != to) {
         let course_id = after.id();
-        audit::write(tx, Entry { course_id, action, subject: &after.slug, before: &from, after: &to, reason: &"" });
+        Entry::new(course_id, action, &after.slug).before(&from).after(&to).write(tx);
     }
 }
 

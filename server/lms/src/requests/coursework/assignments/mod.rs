@@ -92,14 +92,9 @@ pub(crate) fn create_assignment(
     record_publish_time(tx, None, &mut assignment);
     if !access.is_instructor() {
         // New points change everybody's course grade, so instructors must be able to see who added them.
-        let entry = audit::Entry {
-            course_id,
-            action: "assignment.create",
-            subject: &format!("{}/{}", access.course.slug, assignment.slug),
-            after: &points::format(assignment::points_possible(&assignment)),
-            ..audit::Entry::default()
-        };
-        audit::write(tx, entry);
+        audit::Entry::new(course_id, "assignment.create", &format!("{}/{}", access.course.slug, assignment.slug))
+            .after(&points::format(assignment::points_possible(&assignment)))
+            .write(tx);
     }
     tx.put_raw(tables::AssignmentsBySlug, slug_key, assignment.assignment_id.clone().into_bytes());
     put(tx, &assignment, assignment::is_published(&assignment))?;
@@ -251,7 +246,7 @@ fn audit_audience(
     };
     let (old, new) = (describe(old)?, describe(new)?);
     let (action, subject) = ("assignment.sections", format!("{}/{}", access.course.slug, after.slug));
-    audit::write(tx, audit::Entry { course_id, action, subject: &subject, before: &old, after: &new, reason: &reason });
+    audit::Entry::new(course_id, action, &subject).before(&old).after(&new).reason(&reason).write(tx);
     Ok(())
 }
 
@@ -291,15 +286,10 @@ pub(crate) fn delete_assignment(
     checks::bundle::delete_checker(tx, &assignment)?;
     tx.delete(tables::AssignmentsBySlug, (assignment.course_id(), &assignment.slug));
     assignment.deleted = true;
-    let entry = audit::Entry {
-        course_id: access.course.id(),
-        action: "assignment.delete",
-        subject: &format!("{}/{}", access.course.slug, assignment.slug),
-        before: &assignment.settings.as_ref().map_or_default(|settings| settings.title.clone()),
-        after: &"",
-        reason: &request.reason,
-    };
-    audit::write(tx, entry);
+    audit::Entry::new(access.course.id(), "assignment.delete", &format!("{}/{}", access.course.slug, assignment.slug))
+        .before(&assignment.settings.as_ref().map_or_default(|settings| settings.title.clone()))
+        .reason(&request.reason)
+        .write(tx);
     put(tx, &assignment, assignment::is_published(&assignment))?;
     settle::refunds_changed(tx, &assignment, None)?;
     Ok(v1::DeleteAssignmentResponse {})
@@ -551,8 +541,7 @@ fn audit_changes(
         ("assignment.anonymous", describe_anonymity(&old), describe_anonymity(&new)),
     ] {
         if before != after {
-            let entry = audit::Entry { course_id, action, subject, before: &before, after: &after, reason: &reason };
-            audit::write(tx, entry);
+            audit::Entry::new(course_id, action, subject).before(&before).after(&after).reason(&reason).write(tx);
         }
     }
 }

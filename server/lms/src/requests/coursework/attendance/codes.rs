@@ -72,14 +72,9 @@ pub(crate) fn open_room_code(
         members_only,
     };
     tx.put(tables::RoomCodes, key, &record);
-    let entry = audit::Entry {
-        course_id,
-        action: "attendance.open",
-        subject: &format!("{}/{}", access.course.slug, assignment.slug),
-        after: &audit_messages::room_code_until(&dates::rfc3339(record.expires_at_ms)),
-        ..audit::Entry::default()
-    };
-    audit::write(tx, entry);
+    audit::Entry::new(course_id, "attendance.open", &format!("{}/{}", access.course.slug, assignment.slug))
+        .after(&audit_messages::room_code_until(&dates::rfc3339(record.expires_at_ms)))
+        .write(tx);
     tx.event(EventKind::Grading, course_id, &assignment.assignment_id, Audience::Staff);
     Ok(v1::OpenRoomCodeResponse { code: Some(to_proto(&*tx.store, course_id, record)?) })
 }

@@ -235,15 +235,11 @@ fn clear(tx: &mut Tx<'_, '_>, access: &CourseAccess, assignment: &AssignmentReco
     settle::remove_grade(tx, assignment, user_id, Some(&before), Cause::Grader)?;
     settle::work_changed(tx, assignment, user_id, Cause::Grader)?;
     scores::restore_grade(tx, &access.course, assignment, user_id)?;
-    let entry = audit::Entry {
-        course_id: assignment.course_id(),
-        action: "grade.attendance",
-        subject: &format!("{}/{} {username}", access.course.slug, assignment.slug),
-        before: &grade::describe(&before),
-        after: &audit_messages::no_grade(),
-        ..audit::Entry::default()
-    };
-    audit::write(tx, entry);
+    let subject = format!("{}/{} {username}", access.course.slug, assignment.slug);
+    audit::Entry::new(assignment.course_id(), "grade.attendance", &subject)
+        .before(&grade::describe(&before))
+        .after(&audit_messages::no_grade())
+        .write(tx);
     let student = user_id.to_owned();
     let audience =
         if before.posted { Audience::UserAndStaff(student.into()) } else { Audience::StaffOf(student.into()) };

@@ -95,15 +95,11 @@ pub(crate) fn set_receipt_key(tx: &mut Tx<'_, '_>, request: &SetReceiptKey) -> R
         departed_nodes: request.departed_nodes,
     };
     tx.put(tables::ReceiptKeys, tx.context.index, &key);
-    let entry = audit::Entry {
-        action: "receipt_key.set",
-        subject: &audit_messages::receipt_key(),
-        before: &before.map_or_default(|(_, key)| key.key_id),
-        after: &key.key_id.clone(),
-        reason: &reason,
-        ..audit::Entry::default()
-    };
-    audit::write(tx, entry);
+    audit::Entry::for_cluster("receipt_key.set", &audit_messages::receipt_key())
+        .before(&before.map_or_default(|(_, key)| key.key_id))
+        .after(&key.key_id.clone())
+        .reason(&reason)
+        .write(tx);
     Ok(v1::RotateReceiptKeyResponse { key: Some(to_proto(key)) })
 }
 

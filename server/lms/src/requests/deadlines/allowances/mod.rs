@@ -72,15 +72,11 @@ pub(crate) fn give_units(tx: &mut Tx<'_, '_>, request: &v1::GiveUnitsRequest) ->
     tx.put(tables::StudentAllowances, (course_id, student.user_id()), &record);
     settle::late_rules_changed(tx, course_id, Some(&[student.user_id().to_owned()].into()))?;
 
-    let entry = audit::Entry {
-        course_id,
-        action: "allowance.give",
-        subject: &format!("{} {} {name}", access.course.slug, student.username),
-        before: &format!("+{before}"),
-        after: &format!("+{after}"),
-        reason: &reason,
-    };
-    audit::write(tx, entry);
+    audit::Entry::new(course_id, "allowance.give", &format!("{} {} {name}", access.course.slug, student.username))
+        .before(&format!("+{before}"))
+        .after(&format!("+{after}"))
+        .reason(&reason)
+        .write(tx);
     tx.event(EventKind::Grading, course_id, course_id, Audience::UserAndStaff(student.user_id.clone()));
     let book = Book::open(&*tx.store, course_id, &policy)?;
     Ok(v1::GiveUnitsResponse { student: Some(balances(&*tx.store, &book, student)?) })

@@ -101,15 +101,10 @@ pub(crate) fn decide_time_request(
     } else {
         record.set_state(TimeRequestState::Declined);
         record.decided_at_ms = Some(tx.now_ms());
-        let entry = audit::Entry {
-            course_id: assignment.course_id(),
-            action: "override.decline",
-            subject: &format!("{}/{} {}", access.course.slug, assignment.slug, student.username),
-            before: &format!("+{}", late_text::format_duration(record.seconds)),
-            after: &"",
-            reason: &"",
-        };
-        audit::write(tx, entry);
+        let subject = format!("{}/{} {}", access.course.slug, assignment.slug, student.username);
+        audit::Entry::new(assignment.course_id(), "override.decline", &subject)
+            .before(&format!("+{}", late_text::format_duration(record.seconds)))
+            .write(tx);
     }
     Ok(v1::DecideTimeRequestResponse { request: Some(put(tx, &access, &assignment, record)?) })
 }

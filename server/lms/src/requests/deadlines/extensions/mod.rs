@@ -150,15 +150,12 @@ fn write(
     deadline_sweep::sweep_assignment(tx, &assignment, target.students().as_ref())?;
     settle::refunds_changed(tx, &assignment, target.students().as_ref())?;
     closing::reschedule(tx, &access.course, &assignment, None)?;
-    let entry = audit::Entry {
-        course_id: access.course.id(),
-        action: "override.set",
-        subject: &format!("{}/{} {}", access.course.slug, assignment.slug, target.name()),
-        before: &audit_text(old),
-        after: &audit_text(settings),
-        reason,
-    };
-    audit::write(tx, entry);
+    let subject = format!("{}/{} {}", access.course.slug, assignment.slug, target.name());
+    audit::Entry::new(access.course.id(), "override.set", &subject)
+        .before(&audit_text(old))
+        .after(&audit_text(settings))
+        .reason(reason)
+        .write(tx);
     let audience = match target {
         // Don't notify students about unpublished assignments.
         _ if !assignment::is_published(&assignment) => Audience::Staff,

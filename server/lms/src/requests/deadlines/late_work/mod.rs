@@ -270,14 +270,11 @@ fn write_audit(
     record: &ExtensionRequestRecord,
 ) -> StoreResult<()> {
     let who = lookup::person(&*tx.store, submission::user_of(record.submitter.as_ref()))?;
-    let entry = audit::Entry {
-        course_id: record.course_id(),
-        action: "extension.decide",
-        subject: &format!("{}/{} {}", access.course.slug, assignment.slug, who.username),
-        before: &state_label(ExtensionState::Pending),
-        after: &state_label(record.state()),
-        reason: &record.reason,
-    };
+    let subject = format!("{}/{} {}", access.course.slug, assignment.slug, who.username);
+    let entry = audit::Entry::new(record.course_id(), "extension.decide", &subject)
+        .before(&state_label(ExtensionState::Pending))
+        .after(&state_label(record.state()))
+        .reason(&record.reason);
     anonymity::write_audit(tx, assignment, who.user_id(), entry)
 }
 

@@ -101,15 +101,11 @@ pub(crate) fn extend_for_outage(
         tx.put(tables::OutageExtensions, key, &moved.history);
     }
     if !plan.moves.is_empty() {
-        let entry = audit::Entry {
-            course_id,
-            action: "outage.extend",
-            subject: &access.course.slug,
-            before: &plan.period.audit_text(),
-            after: &audit_messages::dates_moved(&plan.moves.len()),
-            reason: &reason,
-        };
-        audit::write(tx, entry);
+        audit::Entry::new(course_id, "outage.extend", &access.course.slug)
+            .before(&plan.period.audit_text())
+            .after(&audit_messages::dates_moved(&plan.moves.len()))
+            .reason(&reason)
+            .write(tx);
     }
     Ok(v1::ExtendForOutageResponse { moved: plan.moves.into_iter().map(|it| it.summary).collect() })
 }

@@ -105,14 +105,11 @@ fn apply_change(
         scores::restore_grade(tx, course, assignment, &change.user_id)?;
     }
 
-    let entry = audit::Entry {
-        course_id: course.id(),
-        action: plan.action,
-        subject: &format!("{}/{} {}", course.slug, assignment.slug, change.student.username),
-        before: &before.map_or_default(grade::describe),
-        after: &after.as_ref().map_or_else(audit_messages::no_grade, grade::describe),
-        reason: &reason,
-    };
+    let subject = format!("{}/{} {}", course.slug, assignment.slug, change.student.username);
+    let entry = audit::Entry::new(course.id(), plan.action, &subject)
+        .before(&before.map_or_default(grade::describe))
+        .after(&after.as_ref().map_or_else(audit_messages::no_grade, grade::describe))
+        .reason(&reason);
     anonymity::write_audit(tx, assignment, &change.user_id, entry)?;
     Ok(after)
 }

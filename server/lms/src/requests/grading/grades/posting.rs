@@ -98,22 +98,11 @@ fn write_audit(
     names: &Words,
 ) {
     let subject = format!("{}/{}", access.course.slug, assignment.slug);
-    let base = audit::Entry { course_id: access.course.id(), subject: &subject, ..audit::Entry::default() };
-    let entry = match action {
-        Action::Post => audit::Entry {
-            action: "grade.post",
-            before: &"hidden",
-            after: &audit_messages::grades_posted(names),
-            ..base
-        },
-        Action::Hide => audit::Entry {
-            action: "grade.hide",
-            before: &"posted",
-            after: &audit_messages::grades_hidden(names),
-            ..base
-        },
+    let (action, before, after) = match action {
+        Action::Post => ("grade.post", "hidden", audit_messages::grades_posted(names)),
+        Action::Hide => ("grade.hide", "posted", audit_messages::grades_hidden(names)),
     };
-    audit::write(tx, entry);
+    audit::Entry::new(access.course.id(), action, &subject).before(&before).after(&after).write(tx);
 }
 
 /// Returns the grades that posting (or hiding) the whole assignment would change, by user id. Counts those that it

@@ -58,14 +58,6 @@ pub(crate) fn recalculate_grades(
     batches::queue(tx, job, students)?;
 
     let effect = if request.lower { audit_messages::posted_may_fall() } else { audit_messages::posted_stay() };
-    let entry = audit::Entry {
-        course_id: access.course.id(),
-        action: "grades.recalculate",
-        subject: &subject,
-        after: &effect,
-        reason: &reason,
-        ..audit::Entry::default()
-    };
-    audit::write(tx, entry);
+    audit::Entry::new(access.course.id(), "grades.recalculate", &subject).after(&effect).reason(&reason).write(tx);
     Ok(v1::RecalculateGradesResponse {})
 }

@@ -47,15 +47,10 @@ pub(crate) fn decide_regrade(
     let score_text = points::format(score_after);
     let decision =
         if request.grant { audit_messages::granted(&score_text) } else { audit_messages::denied(&score_text) };
-    let entry = audit::Entry {
-        course_id: access.course.id(),
-        action: "regrade.decide",
-        subject: &audit_subject(tx, &access, &assignment, &thread)?,
-        before: &points::format(regrade.score_before),
-        after: &decision,
-        reason: &"",
-    };
-    audit::write(tx, entry);
+    audit::Entry::new(access.course.id(), "regrade.decide", &audit_subject(tx, &access, &assignment, &thread)?)
+        .before(&points::format(regrade.score_before))
+        .after(&decision)
+        .write(tx);
 
     let (thread, _) = threads::add_message(tx, &access, thread, &request.body)?;
     Ok(v1::DecideRegradeResponse { thread: Some(threads::to_proto(&tx.view(), &access, &thread)?) })
@@ -73,15 +68,10 @@ pub(crate) fn route_regrade(
     let routed_to = assignee::by_name(&*tx.store, &access, &thread, &request.user)?;
     let assignment = assignment::open(&*tx.store, &access, &thread.assignment_id)?;
 
-    let entry = audit::Entry {
-        course_id: access.course.id(),
-        action: "regrade.route",
-        subject: &audit_subject(tx, &access, &assignment, &thread)?,
-        before: &assignee::label(&*tx.store, regrade.routed_to_user_id())?,
-        after: &assignee::label(&*tx.store, UserId::new(&routed_to))?,
-        reason: &"",
-    };
-    audit::write(tx, entry);
+    audit::Entry::new(access.course.id(), "regrade.route", &audit_subject(tx, &access, &assignment, &thread)?)
+        .before(&assignee::label(&*tx.store, regrade.routed_to_user_id())?)
+        .after(&assignee::label(&*tx.store, UserId::new(&routed_to))?)
+        .write(tx);
 
     regrade.routed_to_user_id = routed_to;
     thread.regrade = Some(regrade);

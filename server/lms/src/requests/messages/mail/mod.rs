@@ -107,7 +107,7 @@ pub(crate) fn reset_refused_addresses(
         }
     }
     if count > 0 {
-        audit::write(tx, audit::Entry { action: "account.reset-mail", subject: &subject, ..audit::Entry::default() });
+        audit::Entry::for_cluster("account.reset-mail", &subject).write(tx);
     }
     Ok(v1::ResetRefusedAddressesResponse { count })
 }

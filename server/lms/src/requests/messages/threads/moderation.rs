@@ -33,15 +33,12 @@ pub(crate) fn hide_message(tx: &mut Tx<'_, '_>, request: &v1::HideMessageRequest
         put_updated(tx, &mut thread);
         let (hidden, shown) = (audit_messages::message_hidden(), audit_messages::message_shown());
         let (before, after) = if request.withdraw { (hidden, shown) } else { (shown, hidden) };
-        let entry = audit::Entry {
-            course_id: access.course.id(),
-            action: "thread.hide",
-            subject: &audit_messages::message(&format!("{}/{}", access.course.slug, thread.number), &request.message),
-            before: &before,
-            after: &after,
-            reason: &reason,
-        };
-        audit::write(tx, entry);
+        let subject = audit_messages::message(&format!("{}/{}", access.course.slug, thread.number), &request.message);
+        audit::Entry::new(access.course.id(), "thread.hide", &subject)
+            .before(&before)
+            .after(&after)
+            .reason(&reason)
+            .write(tx);
     }
     Ok(v1::HideMessageResponse { thread: Some(to_proto(&tx.view(), &access, &thread)?) })
 }
@@ -76,15 +73,11 @@ pub(crate) fn make_thread_private(
         tx.put(tables::Threads, (thread.course_id(), thread.number), &thread);
         // Notify the whole course, including the users who can no longer see the thread.
         tx.event(EventKind::Thread, thread.course_id(), &thread.thread_id, Audience::Course);
-        let entry = audit::Entry {
-            course_id: access.course.id(),
-            action: "thread.private",
-            subject: &format!("{}/{}", access.course.slug, thread.number),
-            before: &audit_messages::for_the_course(),
-            after: &audit_messages::private(),
-            reason: &reason,
-        };
-        audit::write(tx, entry);
+        audit::Entry::new(access.course.id(), "thread.private", &format!("{}/{}", access.course.slug, thread.number))
+            .before(&audit_messages::for_the_course())
+            .after(&audit_messages::private())
+            .reason(&reason)
+            .write(tx);
     }
     Ok(v1::MakeThreadPrivateResponse { thread: Some(to_proto(&tx.view(), &access, &thread)?) })
 }

@@ -24,7 +24,7 @@ use crate::access::enrollment::{self, sections};
 use crate::access::sections;
 use crate::records::quizzes::quiz;
 use crate::records::{absence, account, assignment, audience};
-use crate::rules::audit::{self, Entry};
+use crate::rules::audit::Entry;
 use crate::rules::quizzes::closing;
 use crate::rules::{counts, deadline_sweep, settle, unknown_fields};
 use crate::store::paging::{self, PageRequest};
@@ -302,7 +302,7 @@ fn write_audit(
     ];
     let subject = &format!("{} {username}", course.slug);
     for (action, before, after) in changes.iter().filter(|(_, before, after)| before != after) {
-        audit::write(tx, Entry { course_id: course.id(), action, subject, before, after, reason });
+        Entry::new(course.id(), action, subject).before(before).after(after).reason(reason).write(tx);
     }
     Ok(())
 }

@@ -85,7 +85,7 @@ fn put(tx: &mut Tx<'_, '_>, record: &JoinCodeRecord) {
 
 fn write_audit(tx: &mut Tx<'_, '_>, course: &CourseRecord, action: &str, record: &JoinCodeRecord, after: &Words) {
     let subject = &audit_messages::join_code(&course.slug, &record.number);
-    audit::write(tx, audit::Entry { course_id: course.id(), action, subject, after, ..audit::Entry::default() });
+    audit::Entry::new(course.id(), action, subject).after(after).write(tx);
 }
 
 /// Returns a course's join codes, newest first, without the secret codes themselves. Only instructors can list them.

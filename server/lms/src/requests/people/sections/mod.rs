@@ -120,7 +120,7 @@ fn deletion_blocker(store: &dyn Store, access: &CourseAccess, section: &SectionR
 fn audit_and_notify(tx: &mut Tx<'_, '_>, access: &CourseAccess, action: &str, before: &str, after: &str) {
     let course_id = access.course.id();
     let subject = &access.course.slug;
-    audit::write(tx, audit::Entry { course_id, action, subject, before: &before, after: &after, reason: &"" });
+    audit::Entry::new(course_id, action, subject).before(&before).after(&after).write(tx);
     tx.event(EventKind::Course, course_id, course_id, Audience::Staff);
 }
 

@@ -440,5 +440,5 @@ pub(crate) fn write_audit(
     after: &dyn Value,
 ) {
     let (course_id, subject) = (access.course.id(), format!("{} {name}", access.course.slug));
-    audit::write(tx, audit::Entry { course_id, action, subject: &subject, before, after, reason: &"" });
+    audit::Entry::new(course_id, action, &subject).before(before).after(after).write(tx);
 }

@@ -70,15 +70,10 @@ pub(crate) fn update_item(tx: &mut Tx<'_, '_>, request: &v1::UpdateItemRequest) 
     let mut content = content::check(&content)?;
     variants::keep_original(&item, &mut content)?;
     usage::charge_text(tx, &access.course, None, content.encoded_len())?;
-    let entry = audit::Entry {
-        course_id: access.course.id(),
-        action: "item.update",
-        subject: &audit_messages::question(&access.course.slug, &item.number),
-        before: &audit_messages::version(&item.version),
-        after: &audit_messages::version(&(item.version + 1)),
-        reason: &"",
-    };
-    audit::write(tx, entry);
+    audit::Entry::new(access.course.id(), "item.update", &audit_messages::question(&access.course.slug, &item.number))
+        .before(&audit_messages::version(&item.version))
+        .after(&audit_messages::version(&(item.version + 1)))
+        .write(tx);
     tx.event(EventKind::Quiz, item.course_id(), &item.item_id, Audience::Staff);
     let is_corrected = regrade::is_other_key(&stored, &content);
     let old_key_quizzes = if is_corrected { quizzes_that_asked(&*tx.store, &item)? } else { Vec::new() };
@@ -124,15 +119,10 @@ pub(super) fn end_draft(tx: &mut Tx<'_, '_>, course: &CourseRecord, item: &mut I
     let drafted =
         if is_for_practice { audit_messages::drafted_for_practice } else { audit_messages::drafted_by_a_model };
     let decided = if item.archived { audit_messages::draft_declined } else { audit_messages::draft_approved };
-    let entry = audit::Entry {
-        course_id: course.id(),
-        action: "item.decide",
-        subject: &audit_messages::question(&course.slug, &item.number),
-        before: &drafted(),
-        after: &decided(&item.version),
-        reason: &"",
-    };
-    audit::write(tx, entry);
+    audit::Entry::new(course.id(), "item.decide", &audit_messages::question(&course.slug, &item.number))
+        .before(&drafted())
+        .after(&decided(&item.version))
+        .write(tx);
 }
 
 /// Returns the requested version of a question, or the latest if the version is 0.

@@ -414,8 +414,7 @@ fn write_audit(
         _ => format!("{}/{}", access.course.slug, quiz.slug),
     };
     let course_id = quiz.course_id();
-    let entry = audit::Entry { course_id, action, subject: &subject, before: &"", after: change, reason: &reason };
-    audit::write(tx, entry);
+    audit::Entry::new(course_id, action, &subject).after(change).reason(&reason).write(tx);
 }
 
 #[cfg(test)]

@@ -56,15 +56,11 @@ pub(crate) fn regrade_item(tx: &mut Tx<'_, '_>, request: &v1::RegradeItemRequest
     };
 
     tx.put(tables::Quizzes, (quiz.course_id(), quiz.assignment_id()), &quiz);
-    let entry = audit::Entry {
-        course_id: access.course.id(),
-        action: "quiz.regrade",
-        subject: &change.subject,
-        before: &change.before,
-        after: &change.after,
-        reason: &reason,
-    };
-    audit::write(tx, entry);
+    audit::Entry::new(access.course.id(), "quiz.regrade", &change.subject)
+        .before(&change.before)
+        .after(&change.after)
+        .reason(&reason)
+        .write(tx);
 
     let batch = ScheduledRegrade {
         course_id: quiz.course_id.clone(),
@@ -236,15 +232,11 @@ fn audit_score_changes(
         audit_messages::topic_regraded(&who, &batch.topic, &batch.reason)
     };
     let listed = &changes[..changes.len().min(MAX_AUDITED_CHANGES)];
-    let entry = audit::Entry {
-        course_id: course.id(),
-        action: "quiz.scores",
-        subject: &format!("{}/{}", course.slug, assignment.slug),
-        before: &audit_messages::attempts_rescored(&changes.len()),
-        after: &phrases::joined("; ", listed.to_vec()),
-        reason: &reason,
-    };
-    audit::write(tx, entry);
+    audit::Entry::new(course.id(), "quiz.scores", &format!("{}/{}", course.slug, assignment.slug))
+        .before(&audit_messages::attempts_rescored(&changes.len()))
+        .after(&phrases::joined("; ", listed.to_vec()))
+        .reason(&reason)
+        .write(tx);
     Ok(())
 }
 

@@ -40,15 +40,11 @@ pub(crate) fn set_quiz(tx: &mut Tx<'_, '_>, request: &v1::SetQuizRequest) -> Res
     validate::points(&names::points_of_all_questions(), possible)?;
     require_same_points(&*tx.store, &assignment, possible)?;
     let old = before.clone().unwrap_or_default();
-    let entry = audit::Entry {
-        course_id: access.course.id(),
-        action: "quiz.set",
-        subject: &format!("{}/{}", access.course.slug, assignment.slug),
-        before: &stored.map_or_default(audit_text),
-        after: &audit_text(&settings),
-        reason: &reason,
-    };
-    audit::write(tx, entry);
+    audit::Entry::new(access.course.id(), "quiz.set", &format!("{}/{}", access.course.slug, assignment.slug))
+        .before(&stored.map_or_default(audit_text))
+        .after(&audit_text(&settings))
+        .reason(&reason)
+        .write(tx);
     if old.settings.as_ref().is_some_and(|old| old.keep() != settings.keep()) {
         settle::rules_changed(tx, assignment.course_id(), vec![assignment.assignment_id.clone()], None)?;
     }

@@ -38,15 +38,11 @@ pub(crate) fn set_final_grade(
     check_revision(request.base_revision, revision, || Ok(because::final_grade_changed(&student.username, &revision)))?;
     let after = FinalGradeRecord { revision: before.revision + 1, stored: before.stored.clone(), ..grade };
     tx.put(tables::FinalGrades, (course_id, student.user_id()), &after);
-    let entry = audit::Entry {
-        course_id,
-        action: "final-grade.set",
-        subject: &format!("{} {}", access.course.slug, student.username),
-        before: &describe_for_audit(&before),
-        after: &describe_for_audit(&after),
-        reason: &reason,
-    };
-    audit::write(tx, entry);
+    audit::Entry::new(course_id, "final-grade.set", &format!("{} {}", access.course.slug, student.username))
+        .before(&describe_for_audit(&before))
+        .after(&describe_for_audit(&after))
+        .reason(&reason)
+        .write(tx);
     tx.event(EventKind::Grading, course_id, &student.user_id, Audience::StaffOf(student.user_id.clone()));
     let total = gradebook::student_total(&tx.view(), &access, student.user_id())?;
     Ok(v1::SetFinalGradeResponse { total: Some(total) })

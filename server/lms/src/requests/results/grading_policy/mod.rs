@@ -71,15 +71,11 @@ pub(crate) fn update_grading_policy(
         settle::late_rules_changed(tx, course_id, None)?;
     }
     let has_new_formulas = (&old.columns, &old.results) != (&policy.columns, &policy.results);
-    let entry = audit::Entry {
-        course_id,
-        action: "policy.update",
-        subject: &access.course.slug,
-        before: &describe_for_audit(&old),
-        after: &describe_for_audit(&policy),
-        reason: &reason,
-    };
-    audit::write(tx, entry);
+    audit::Entry::new(course_id, "policy.update", &access.course.slug)
+        .before(&describe_for_audit(&old))
+        .after(&describe_for_audit(&policy))
+        .reason(&reason)
+        .write(tx);
     let after = GradingPolicyRecord { policy: Some(policy), revision: before.revision + 1, ..before };
     tx.put(tables::GradingPolicies, course_id, &after);
     if has_new_formulas {

@@ -157,15 +157,11 @@ fn write_audit(
     after: Option<&AssignmentGroup>,
 ) {
     let slug = before.or(after).map_or("", |group| &group.slug);
-    let entry = audit::Entry {
-        course_id: access.course.id(),
-        action,
-        subject: &format!("{}/{slug}", access.course.slug),
-        before: &before.map_or_default(describe_for_audit),
-        after: &after.map_or_default(describe_for_audit),
-        reason: &reason,
-    };
-    audit::write(tx, entry);
+    audit::Entry::new(access.course.id(), action, &format!("{}/{slug}", access.course.slug))
+        .before(&before.map_or_default(describe_for_audit))
+        .after(&after.map_or_default(describe_for_audit))
+        .reason(&reason)
+        .write(tx);
 }
 
 /// Describes a group for the audit trail, e.g. `Homework, weight 40.00 %, drops 1 lowest, 0 highest, never 2

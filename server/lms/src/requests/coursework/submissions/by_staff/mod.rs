@@ -68,14 +68,10 @@ pub(crate) fn submit_for_student(
     };
     let (record, counted) = team_work::submit(tx, assignment, record)?;
 
-    let entry = audit::Entry {
-        course_id: assignment.course_id(),
-        action: "submission.by-staff",
-        subject: &format!("{}/{} {}", access.course.slug, assignment.slug, student.username),
-        after: &audit_messages::submitted_by_staff(&record.attempt, &dates::rfc3339(at_ms)),
-        reason: &reason,
-        ..audit::Entry::default()
-    };
+    let subject = format!("{}/{} {}", access.course.slug, assignment.slug, student.username);
+    let entry = audit::Entry::new(assignment.course_id(), "submission.by-staff", &subject)
+        .after(&audit_messages::submitted_by_staff(&record.attempt, &dates::rfc3339(at_ms)))
+        .reason(&reason);
     anonymity::write_audit(tx, assignment, student.user_id(), entry)?;
     Ok(v1::SubmitForStudentResponse {
         student: Some(student),

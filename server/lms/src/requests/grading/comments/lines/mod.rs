@@ -59,14 +59,10 @@ pub(crate) fn comment_on_line(
     }
 
     let nothing = Words::default();
-    let entry = audit::Entry {
-        course_id: access.course.id(),
-        action: "grade.comment",
-        subject: &format!("{}/{} {}", access.course.slug, assignment.slug, student.username),
-        before: if is_new { &nothing } else { &location },
-        after: if is_deletion { &nothing } else { &location },
-        reason: &"",
-    };
+    let subject = format!("{}/{} {}", access.course.slug, assignment.slug, student.username);
+    let entry = audit::Entry::new(access.course.id(), "grade.comment", &subject)
+        .before(if is_new { &nothing } else { &location })
+        .after(if is_deletion { &nothing } else { &location });
     anonymity::write_audit(tx, &assignment, student.user_id(), entry)?;
     emit_events(tx, &assignment, student.user_id(), request.attempt)?;
 

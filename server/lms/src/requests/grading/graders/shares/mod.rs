@@ -60,15 +60,11 @@ pub(crate) fn assign_graders(
     let changed = write_changes(tx, &assignment, &before, &after);
     notifications::record_shares(tx, &assignment, &before, &after)?;
 
-    let entry = audit::Entry {
-        course_id: access.course.id(),
-        action: "grader.assign",
-        subject: &format!("{}/{}", access.course.slug, assignment.slug),
-        before: &describe_for_audit(&*tx.store, &before)?,
-        after: &describe_for_audit(&*tx.store, &after)?,
-        reason: &reason,
-    };
-    audit::write(tx, entry);
+    audit::Entry::new(access.course.id(), "grader.assign", &format!("{}/{}", access.course.slug, assignment.slug))
+        .before(&describe_for_audit(&*tx.store, &before)?)
+        .after(&describe_for_audit(&*tx.store, &after)?)
+        .reason(&reason)
+        .write(tx);
     tx.event(EventKind::GradingHold, assignment.course_id(), &assignment.assignment_id, Audience::Staff);
 
     let progress = Some(progress::compute(&tx.view(), &access, &assignment)?);

@@ -62,14 +62,11 @@ pub(super) fn mark_one(
         feedback.clone_from(&overall.feedback);
     }
 
-    let entry = audit::Entry {
-        course_id: access.course.id(),
-        action: "grade.mark",
-        subject: &format!("{}/{} {}", access.course.slug, assignment.slug, student.username),
-        before: &before,
-        after: &describe_marks(&marking, &request.marks),
-        reason: &reason,
-    };
+    let subject = format!("{}/{} {}", access.course.slug, assignment.slug, student.username);
+    let entry = audit::Entry::new(access.course.id(), "grade.mark", &subject)
+        .before(&before)
+        .after(&describe_marks(&marking, &request.marks))
+        .reason(&reason);
 
     if !request.marks.is_empty() {
         anonymity::write_audit(tx, assignment, user_id, entry)?;

@@ -39,15 +39,11 @@ pub(crate) fn set_rubric(tx: &mut Tx<'_, '_>, request: &v1::SetRubricRequest) ->
     let completed = unknown_fields::keep(tx, request, Some(&stored))?;
     let criteria = validation::validate_criteria(&completed.criteria)?;
 
-    let entry = audit::Entry {
-        course_id: access.course.id(),
-        action: "rubric.set",
-        subject: &format!("{}/{slug}", access.course.slug),
-        before: &describe_criteria(&before.criteria),
-        after: &describe_criteria(&criteria),
-        reason: &reason,
-    };
-    audit::write(tx, entry);
+    audit::Entry::new(access.course.id(), "rubric.set", &format!("{}/{slug}", access.course.slug))
+        .before(&describe_criteria(&before.criteria))
+        .after(&describe_criteria(&criteria))
+        .reason(&reason)
+        .write(tx);
 
     let rubric = RubricRecord {
         course_id: assignment.course_id.clone(),
