@@ -6,12 +6,12 @@
 
 use std::fs;
 use std::io::{BufRead as _, BufReader};
-use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
 use tempfile::TempDir;
 
+use crate::cluster::free_port;
 use crate::program::{RunResult, bin_dir, run_to_completion};
 use crate::terminal::Launch;
 use crate::wait;
@@ -71,7 +71,7 @@ impl Machine {
         for name in ["host", OPERATOR] {
             make_key(&folder.path().join(name));
         }
-        let port = TcpListener::bind("127.0.0.1:0").and_then(|it| it.local_addr()).expect("a free port").port();
+        let port = free_port();
         let mut unshare = Command::new("unshare");
         unshare.args(["--mount", "--pid", "--fork", "--mount-proc", "--kill-child", "sh", "-c", SETUP_SCRIPT]);
         unshare.env("BIN", bin_dir()).env("FOLDER", folder.path()).env("PORT", port.to_string());

@@ -1,10 +1,12 @@
 //! A university's OpenID provider for tests. Runs npm's certified `oidc-provider` as a child process on its own port.
 
-use std::net::{TcpListener, TcpStream};
+use std::net::TcpStream;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::time::Duration;
 
+use crate::cluster::free_port;
+use crate::program::ChildGuard;
 use crate::{RunResult, wait};
 
 /// The secret of the `confidential` client. The `lectern` client has no secret.
@@ -15,7 +17,7 @@ pub const CLIENT_SECRET: &str = "a secret: 100% +1";
 pub struct OpenId {
     port: u16,
     tls: Option<Certificate>,
-    process: Option<Child>,
+    process: Option<ChildGuard>,
 }
 
 /// The files that a provider needs to serve TLS.
@@ -31,10 +33,7 @@ pub struct Certificate {
 impl OpenId {
     /// Starts a provider on a free port, with TLS if a certificate is given.
     pub fn start(tls: Option<Certificate>) -> Self {
-        let listener = TcpListener::bind("127.0.0.1:0").expect("there is a free port");
-        let port = listener.local_addr().expect("it listens").port();
-        drop(listener);
-        let mut provider = Self { port, tls, process: None };
+        let mut provider = Self { port: free_port(), tls, process: None };
         provider.resume();
         provider
     }
@@ -44,10 +43,11 @@ impl OpenId {
         let files = self.tls.iter().flat_map(|tls| [&tls.cert, &tls.key]);
         let mut command = node();
         command.args(["serve", &self.port.to_string()]).args(files).stdout(Stdio::null()).stderr(Stdio::null());
-        let process = self.process.insert(command.spawn().expect("Node.js is installed (scripts/test installs it)"));
+        let child = command.spawn().expect("Node.js is installed (scripts/test installs it)");
+        let process = self.process.insert(ChildGuard(child));
         wait::until("the provider to listen", Duration::from_mins(2), || {
             assert!(
-                process.try_wait().expect("the child process can be waited for").is_none(),
+                process.0.try_wait().expect("the child process can be waited for").is_none(),
                 "the provider exited; run scripts/test to install oidc-provider"
             );
             TcpStream::connect(("127.0.0.1", self.port)).ok()
@@ -56,9 +56,7 @@ impl OpenId {
 
     /// Kills the provider to simulate a crash.
     pub fn kill(&mut self) {
-        if let Some(mut process) = self.process.take() {
-            process.kill().and_then(|()| process.wait()).expect("the child process can be waited for");
-        }
+        self.process = None;
     }
 
     /// Returns the provider's issuer URL.
@@ -76,12 +74,6 @@ impl OpenId {
         command.args(["browse", username, url]).args(user_code);
         command.envs(self.tls.iter().map(|tls| ("NODE_EXTRA_CA_CERTS", &tls.ca)));
         RunResult::of(&mut command).ok().stdout.trim().to_owned()
-    }
-}
-
-impl Drop for OpenId {
-    fn drop(&mut self) {
-        self.kill();
     }
 }
 

@@ -5,14 +5,13 @@ use std::fs;
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};
 use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::time::{Duration, SystemTime};
+use std::process::{Command, Stdio};
+use std::time::SystemTime;
 
 use lectern_tests::cluster::{PASSWORD, TIMEOUT};
-use lectern_tests::program::{ChildGuard, bin, server};
+use lectern_tests::program::{ChildGuard, bin, kill_after, server};
 use lectern_tests::{Class, Person, RunResult, wait};
+use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 
 /// The size of an incompressible file that is much larger than all other data in these tests.
@@ -126,50 +125,12 @@ fn list_files(dir: &Path) -> BTreeMap<PathBuf, (u64, SystemTime)> {
     found
 }
 
-/// A background thread that saves drafts in a loop until it is stopped.
-struct Writer {
-    stop: Arc<AtomicBool>,
-    acknowledged: Arc<AtomicU64>,
-    thread: Option<std::thread::JoinHandle<()>>,
-}
-
-impl Writer {
-    fn start(student: &Person) -> Self {
-        let (stop, acknowledged) = (Arc::new(AtomicBool::new(false)), Arc::new(AtomicU64::new(0)));
-        let (student, stopped, count) = (student.clone(), stop.clone(), acknowledged.clone());
-        let thread = std::thread::spawn(move || {
-            while !stopped.load(Ordering::Acquire) {
-                let saved = student.run_with_input(&["draft", "save", "cs101/hw1", "-"], "a thought").json();
-                count.store(saved["revision"].as_u64().expect("a revision"), Ordering::Release);
-            }
-        });
-        let writer = Self { stop, acknowledged, thread: Some(thread) };
-        wait::until_true("the first draft", || writer.acknowledged() > 0);
-        writer
-    }
-
-    /// Returns the last acknowledged draft revision.
-    fn acknowledged(&self) -> u64 {
-        self.acknowledged.load(Ordering::Acquire)
-    }
-
-    fn stop(mut self) -> u64 {
-        self.stop.store(true, Ordering::Release);
-        self.thread.take().expect("the writer is stopped only once").join().expect("every draft was saved");
-        self.acknowledged()
-    }
-}
-
 /// Starts the only node of the restored cluster.
 fn start_restored_node(class: &Class, data: &Path) -> ChildGuard {
-    let log = fs::File::create(class.cluster.path("restored.log")).expect("the folder is writable");
-    let mut command = Command::new(bin("lectern-server"));
-    command.args(["run", "--data", path_str(data)]);
-    command.args(["--client-listen", &class.cluster.address(4), "--peer-listen", &class.cluster.peer_address(4)]);
-    let mut node = ChildGuard::spawn(command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(log));
+    let mut node = class.cluster.start_outsider(4, data);
     wait::until_true("the restored node to run", || {
         let ended = node.0.try_wait().expect("the process can be polled");
-        let log = fs::read_to_string(class.cluster.path("restored.log")).unwrap_or_default();
+        let log = class.cluster.log(4);
         assert!(ended.is_none(), "the restored node ended: {log}");
         log.contains("node is running")
     });
@@ -179,11 +140,17 @@ fn start_restored_node(class: &Class, data: &Path) -> ChildGuard {
 /// Makes a backup while a student keeps saving drafts. Returns the backup's report and the last draft revision that was
 /// acknowledged before the backup started.
 fn back_up_under_writes(class: &Class, repository: &Repository) -> (Value, u64) {
-    let writer = Writer::start(&class.student);
-    let before = writer.acknowledged();
-    let report = repository.back_up_confirmed(&class.cluster.data_dir(1));
-    assert!(writer.stop() > 0);
-    (report, before)
+    let save_draft = || class.student.run_with_input(&["draft", "save", "cs101/hw1", "-"], "a thought").json();
+    let before = save_draft()["revision"].as_u64().expect("a revision");
+    let data = class.cluster.data_dir(1);
+
+    std::thread::scope(|scope| {
+        let backup = scope.spawn(|| repository.back_up_confirmed(&data));
+        while !backup.is_finished() {
+            save_draft();
+        }
+        (backup.join().expect("a backup is confirmed"), before)
+    })
 }
 
 #[test]
@@ -370,16 +337,6 @@ fn node_saves_its_data_when_its_files_are_deleted() {
     assert_eq!(class.attempts(&student, "cs101/hw1"), 1);
 }
 
-fn kill_after(args: &[&str], milliseconds: u64) {
-    let mut command = Command::new(bin("lectern-server"));
-    let mut child =
-        command.args(args).stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("it starts");
-    // The fixed sleep is deliberate: the test varies when the kill happens.
-    std::thread::sleep(Duration::from_millis(milliseconds));
-    child.kill().expect("it can be killed, or has ended");
-    child.wait().expect("it ends");
-}
-
 #[test]
 #[ignore = "long drill"]
 fn killed_backup_or_restore_can_be_retried() {
@@ -390,7 +347,18 @@ fn killed_backup_or_restore_can_be_retried() {
     let node = class.cluster.data_dir(1);
     let delays_ms = [1, 20, 50, 100, 200, 400, 800];
     for delay_ms in delays_ms {
-        kill_after(&["backup", "--data", path_str(&node), "--to", from, "--passphrase-file", passphrase], delay_ms);
+        kill_after(
+            Command::new(bin("lectern-server")).args([
+                "backup",
+                "--data",
+                path_str(&node),
+                "--to",
+                from,
+                "--passphrase-file",
+                passphrase,
+            ]),
+            delay_ms,
+        );
         let listed = repository.run_subcommand(&["list"]).json();
         if listed["backups"].as_array().is_some_and(|backups| !backups.is_empty()) {
             repository.run_subcommand(&["verify", "--all"]).ok();
@@ -400,7 +368,7 @@ fn killed_backup_or_restore_can_be_retried() {
     for delay_ms in delays_ms {
         let partial_dir = class.cluster.path(&format!("half{delay_ms}"));
         let restore = ["restore", "--from", from, "--passphrase-file", passphrase, "--data", path_str(&partial_dir)];
-        kill_after(&restore, delay_ms);
+        kill_after(Command::new(bin("lectern-server")).args(restore), delay_ms);
         let again = server(&restore);
         if again.code != 0 {
             assert!(again.stderr.contains("is not empty"), "{}", again.stderr);
@@ -425,27 +393,19 @@ fn no_plaintext_is_left_when_verification_is_terminated() {
     let is_empty = || fs::read_dir(&scratch).expect("the path exists").next().is_none();
     let (from, passphrase) = (path_str(&repository.dir), path_str(&repository.passphrase));
     let verify = ["backup", "verify", "--from", from, "--passphrase-file", passphrase, "--scratch", path_str(&scratch)];
+    let signal = |child: &ChildGuard, signal: Signal| kill_process(Pid::from_child(&child.0), signal).is_ok();
     let mut verifying = wait::until("verification to be paused midway", TIMEOUT, || {
         let mut command = Command::new(bin("lectern-server"));
-        let mut child = command.args(verify).stdin(Stdio::null()).stdout(Stdio::null()).spawn().expect("it starts");
-        while is_empty() && matches!(child.try_wait(), Ok(None)) {
+        let mut child = ChildGuard::spawn(command.args(verify).stdin(Stdio::null()).stdout(Stdio::null()));
+        while is_empty() && matches!(child.0.try_wait(), Ok(None)) {
             std::thread::yield_now();
         }
-        let is_paused = !is_empty() && signal(&child, "STOP") && !is_empty();
-        if !is_paused {
-            child.kill().and_then(|()| child.wait()).expect("it can be killed, or has ended");
-        }
+        let is_paused = !is_empty() && signal(&child, Signal::STOP) && !is_empty();
         is_paused.then_some(child)
     });
-    assert!(signal(&verifying, "TERM") && signal(&verifying, "CONT"));
-    verifying.wait().expect("it ends");
+    assert!(signal(&verifying, Signal::TERM) && signal(&verifying, Signal::CONT));
+    verifying.0.wait().expect("it ends");
     assert!(is_empty(), "decrypted data was left in the scratch directory");
-}
-
-/// Sends the named signal to `child`. Returns false if the process no longer exists.
-fn signal(child: &Child, name: &str) -> bool {
-    let sent = Command::new("kill").args([&format!("-{name}"), &child.id().to_string()]).status();
-    sent.expect("kill runs").success()
 }
 
 #[test]

@@ -3,19 +3,20 @@
 use std::fs::{self, File};
 use std::os::unix::fs::symlink;
 use std::path::Path;
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 
 use lectern_tests::RunResult;
 use lectern_tests::cluster::free_net;
-use lectern_tests::program::bin_dir;
+use lectern_tests::program::{ChildGuard, bin_dir};
 use lectern_tests::wait::{self, TIMEOUT};
 
 const SHARED_VOLUMES: [&str; 3] = ["tokens", "backups", "passphrase"];
 
 struct Compose {
+    /// Comes first, so that the processes are killed before their volumes are deleted.
+    running: Vec<ChildGuard>,
     folder: tempfile::TempDir,
     net: String,
-    running: Vec<Child>,
 }
 
 impl Compose {
@@ -48,7 +49,7 @@ impl Compose {
     fn start(&mut self, node: u16, role: &str) {
         let log = File::create(self.folder.path().join(format!("{node}.log"))).unwrap();
         let mut command = self.command(node, &[role, &self.name(node), &(27_600 + 10 * node).to_string()]);
-        self.running.push(command.stdout(log.try_clone().unwrap()).stderr(log).spawn().unwrap());
+        self.running.push(ChildGuard::spawn(command.stdout(log.try_clone().unwrap()).stderr(log)));
     }
 
     fn log(&self, node: u16) -> String {
@@ -60,18 +61,6 @@ impl Compose {
             0 => Ok(()),
             _ => Err(self.log(node)),
         });
-    }
-
-    fn stop(&mut self) {
-        for mut child in self.running.drain(..) {
-            let _ended = child.kill().and_then(|()| child.wait());
-        }
-    }
-}
-
-impl Drop for Compose {
-    fn drop(&mut self) {
-        self.stop();
     }
 }
 
@@ -90,11 +79,11 @@ fn entry_point_founds_joins_backs_up_and_restores() {
     compose.run(1, &["has-backup"]).ok();
 
     // An empty volume must not create a second cluster.
-    compose.stop();
+    compose.running.clear();
     fs::remove_dir_all(compose.folder.path().join("1")).unwrap();
     compose.start(1, "first-node");
     wait::until_true("the node to wait", || compose.log(1).contains("has no data"));
-    compose.stop();
+    compose.running.clear();
     compose.run(1, &["restore"]).ok();
     compose.start(1, "first-node");
     compose.await_health(1);

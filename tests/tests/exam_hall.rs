@@ -2,19 +2,17 @@
 
 use std::process::Command;
 
+use lectern_tests::RunResult;
 use lectern_tests::program::bin;
 use serde_json::{Value, json};
 
 /// Plays an exam of four students. The machine may be busy, so only counts are checked, not times.
 fn play(options: &str) -> Value {
     let line = format!("exam --students 4 --sign-in-seconds 0 --seconds 30 --first-week --json {options}");
-    let output = Command::new(bin("lectern-bench")).args(line.split(' ')).output().unwrap();
-    let printed = String::from_utf8_lossy(&output.stdout);
-    let log = format!("{printed}{}", String::from_utf8_lossy(&output.stderr));
-    assert!(output.status.success(), "{log}");
+    let ran = RunResult::of(Command::new(bin("lectern-bench")).args(line.split(' ')));
+    let log = format!("{}{}", ran.stdout, ran.stderr);
 
-    let mut results: Value = serde_json::from_str(printed.lines().next_back().unwrap()).unwrap();
-    let run = results["exam"]["runs"][0].take();
+    let run = ran.last_json_line()["exam"]["runs"][0].take();
     assert_eq!(run["errors"], json!({}), "{log}");
     for waits in run["waits"].as_object().unwrap().values() {
         assert_eq!(waits["count"], waits["expected"], "{log}");

@@ -3,28 +3,14 @@
 
 use std::fs;
 use std::path::PathBuf;
-use std::process::{Command, Stdio};
-use std::time::Duration;
+use std::process::Stdio;
 
 use lectern_tests::cluster::QUICK_MEMBERSHIP;
+use lectern_tests::program::kill_after;
 use lectern_tests::{Cluster, RunResult};
 
 /// The delays between starting a process and killing it, in milliseconds.
 const KILL_DELAYS_MS: [u64; 8] = [0, 5, 15, 30, 60, 120, 250, 500];
-
-/// Runs a command and kills it after the given delay. Returns true if the command had already exited successfully.
-fn run_and_kill(command: &mut Command, after: Duration) -> bool {
-    let mut child =
-        command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("it starts");
-    // The fixed sleep is deliberate: the test varies the time of the kill.
-    std::thread::sleep(after);
-    let ended = child.try_wait().expect("the process can be polled");
-    if ended.is_none() {
-        child.kill().expect("the process can be killed");
-        child.wait().expect("it ends");
-    }
-    ended.is_some_and(|status| status.success())
-}
 
 #[test]
 #[ignore = "slow"]
@@ -32,7 +18,7 @@ fn node_killed_repeatedly_while_joining_is_added_once() {
     let mut cluster = Cluster::bootstrap(1).with_config(QUICK_MEMBERSHIP).started();
     let (node, mut join) = cluster.prepare_join();
     for delay_ms in KILL_DELAYS_MS {
-        run_and_kill(&mut join, Duration::from_millis(delay_ms));
+        kill_after(&mut join, delay_ms);
     }
     join.stdout(Stdio::piped()).stderr(Stdio::piped());
     let last = RunResult::of(&mut join);

@@ -76,8 +76,7 @@ impl UnprivilegedUser {
             !terminal_output.contains("Autograder"),
             "the demo must not wait for automatic tests: {terminal_output}"
         );
-        let last = self.run("lectern-demo --no-tui --json").ok().stdout;
-        let demo: Value = serde_json::from_str(last.lines().last().unwrap_or_default()).expect("one JSON object");
+        let demo = self.run("lectern-demo --no-tui --json").last_json_line();
         let nodes: Vec<&str> = demo["nodes"].as_array().expect("nodes").iter().filter_map(Value::as_str).collect();
         assert_eq!(nodes.len(), 3, "{demo}");
         let dir = demo["dir"].as_str().expect("a folder");

@@ -4,14 +4,13 @@
 use std::io::{Read as _, Write as _};
 use std::net::{Shutdown, TcpListener, TcpStream};
 use std::path::Path;
-use std::process::{Child, Command, Stdio};
+use std::process::Command;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use lectern_proto::internal::v1::{Hello, Introduction, PeerFrame, Proof, peer_frame, peer_reply};
 use lectern_rpc::internal::v1::peer_service_client::PeerServiceClient;
 use lectern_tests::cluster::{STEADY_LEADER, TIMEOUT};
-use lectern_tests::program::bin;
 use lectern_tests::{Class, Cluster, wait};
 use prost::Message as _;
 use serde_json::Value;
@@ -194,35 +193,19 @@ fn copy(from: &Path, to: &Path) {
     assert!(copied.success(), "{} cannot be copied", from.display());
 }
 
-/// Starts a second process for `node`. The process uses a copy of the node's data directory, and listens on different
-/// addresses.
-fn start_copy(cluster: &Cluster, node: u32, data: &Path, log: &Path) -> Child {
-    let copy_address = |address: String| address.replace(&format!(".{node}:"), ".77:");
-    let log = std::fs::File::create(log).expect("the folder is writable");
-    let mut command = Command::new(bin("lectern-server"));
-    command.arg("run").arg("--data").arg(data);
-    command.args([
-        "--client-listen",
-        &copy_address(cluster.address(node)),
-        "--peer-listen",
-        &copy_address(cluster.peer_address(node)),
-    ]);
-    command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(log).spawn().expect("lectern-server starts")
-}
-
 /// The second process exits, and the original node keeps working.
 #[test]
 #[ignore = "slow"]
 fn duplicate_node_process_is_refused() {
     let mut class = Class::with_hw1(3, &[]);
     class.cluster.kill(3);
-    let (data, log) = (class.cluster.path("copy"), class.cluster.path("copy.log"));
+    let data = class.cluster.path("copy");
     copy(&class.cluster.data_dir(3), &data);
     class.cluster.start_node(3);
     class.cluster.await_caught_up();
-    let mut twin = start_copy(&class.cluster, 3, &data, &log);
-    let ended = wait::until("the copy to stop", TIMEOUT, || twin.try_wait().expect("the process can be polled"));
-    let output = std::fs::read_to_string(&log).expect("it logged");
+    let mut twin = class.cluster.start_outsider(77, &data);
+    let ended = wait::until("the copy to stop", TIMEOUT, || twin.0.try_wait().expect("the process can be polled"));
+    let output = class.cluster.log(77);
     assert_eq!(ended.code(), Some(1), "{output}");
     assert!(
         output.contains("another process is node 3 already") && output.contains("copies of one data directory"),

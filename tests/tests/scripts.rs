@@ -28,12 +28,6 @@ fn target_dir() -> PathBuf {
     lectern_tests::program::bin_dir().parent().expect("the programs are below the target directory").to_owned()
 }
 
-fn last_json_line(ran: RunResult) -> Value {
-    let ran = ran.ok();
-    let line = ran.stdout.lines().last().unwrap_or_default();
-    serde_json::from_str(line).unwrap_or_else(|error| panic!("`{}`: {error}: {}", ran.command, ran.stdout))
-}
-
 /// Checks that the demo student sees the sample course's activity without duplicates, and that the demo instructor can
 /// create a course.
 fn assert_demo_is_populated(demo: &Value) {
@@ -98,14 +92,14 @@ fn demo_starts_restarts_and_stops_cleanly() {
     leave_out_classmates(&path);
 
     let demo = ["--no-tui", "--json", "--dir", dir];
-    let first = last_json_line(script("demo", &demo));
+    let first = script("demo", &demo).last_json_line();
     assert_eq!(first["nodes"].as_array().map(Vec::len), Some(3), "{first}");
     for account in ["student", "instructor", "ta", "admin"] {
         assert!(first["accounts"][account]["password"].as_str().is_some_and(|it| it.len() >= 10), "{first}");
     }
     // Simulate a run that was interrupted just after it used the administrator's one-time code.
     std::fs::remove_file(path.join("accounts/admin/active")).expect("the administrator was activated");
-    assert_eq!(last_json_line(script("demo", &demo)), first, "a second run prints the same output");
+    assert_eq!(script("demo", &demo).last_json_line(), first, "a second run prints the same output");
     assert_shell_is_signed_in(&path);
     assert_shell_has_the_demos_doctor(&path);
 
@@ -115,7 +109,7 @@ fn demo_starts_restarts_and_stops_cleanly() {
     script("cluster", &["heal", "--dir", dir]).ok();
     assert_eq!(pids(), before, "isolating a node restarts nothing");
 
-    let status = || last_json_line(script("cluster", &["status", "--json", "--dir", dir]));
+    let status = || script("cluster", &["status", "--json", "--dir", dir]).last_json_line();
     let leader = wait::until("a leader", TIMEOUT, || status()["leader"].as_u64()).to_string();
     script("cluster", &["kill", &leader, "--dir", dir]).ok();
     script("cluster", &["restart", &leader, "--dir", dir]).ok();
@@ -161,7 +155,7 @@ fn isolated_leader_is_replaced_and_returns() {
     let dir = tempfile::tempdir().expect("a temporary folder");
     let dir = dir.path().to_str().expect("UTF-8");
     let cluster = |args: &[&str]| script("cluster", &[args, &["--dir", dir]].concat());
-    let status = || last_json_line(cluster(&["status", "--json"]));
+    let status = || cluster(&["status", "--json"]).last_json_line();
     let followers = |status: &Value| {
         status["nodes"].as_array().expect("nodes").iter().filter(|it| it["role"] == "follower").count()
     };
@@ -185,7 +179,7 @@ fn demo_monitor_breaks_nodes_and_loses_nothing() {
     let dir = tempfile::tempdir().expect("a temporary folder");
     let path = dir.path().to_str().expect("UTF-8");
     script("demo", &["--no-tui", "--dir", path]).ok();
-    assert_demo_is_populated(&last_json_line(script("demo", &["--no-tui", "--json", "--dir", path])));
+    assert_demo_is_populated(&script("demo", &["--no-tui", "--json", "--dir", path]).last_json_line());
 
     let launch = Launch::new(&lectern_tests::program::bin("lectern-demo"), dir.path());
     let mut monitor = launch.arg("--open=monitor").arg("--dir").arg(path).size(120, 40).start();
@@ -243,7 +237,7 @@ fn tour_loses_nothing_and_cleans_up() {
 fn drill_stops_the_cluster_that_it_started() {
     let dir = tempfile::tempdir().expect("a temporary folder");
     let path = dir.path().to_str().expect("UTF-8");
-    let report = last_json_line(script("cluster", &["drill", "--json", "--tls", "--dir", path]));
+    let report = script("cluster", &["drill", "--json", "--tls", "--dir", path]).last_json_line();
     let fields: Vec<_> = report.as_object().expect("an object").keys().collect();
     assert_eq!(fields, ["acknowledged", "lost", "doubled", "unknown", "longest_pause_ms", "killed"]);
     assert!(report["acknowledged"] != 0 && report["lost"] == 0, "{report}");
@@ -433,7 +427,7 @@ fn start_with_quick_membership(dir: &Path, options: &[&str]) {
 /// these nodes must be reachable and have a vote.
 fn await_voters(dir: &str, voters: &[u64]) {
     wait::until(&format!("the voters {voters:?}"), TIMEOUT, || {
-        let status = last_json_line(script("cluster", &["status", "--json", "--dir", dir]));
+        let status = script("cluster", &["status", "--json", "--dir", dir]).last_json_line();
         let nodes = status["nodes"].as_array()?;
         let numbers: Vec<u64> = nodes.iter().filter_map(|node| node["node"].as_u64()).collect();
         let is_healthy_voter = |node: &Value| node["standing"] == "voter" && node["reachable"] == true;

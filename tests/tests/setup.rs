@@ -6,11 +6,11 @@ use std::fs;
 use std::net::TcpListener;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::PathBuf;
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 
 use lectern_client::{Client, ClientOptions};
 use lectern_tests::cluster::free_net;
-use lectern_tests::program::bin;
+use lectern_tests::program::{ChildGuard, bin};
 use lectern_tests::wait::{self, TIMEOUT};
 use lectern_tests::{Person, RunResult};
 use serde_json::Value;
@@ -20,10 +20,11 @@ const INTERRUPTED: i32 = 137;
 
 /// The simulated machines of one Lectern installation, numbered from 1.
 struct Site {
+    /// Comes first, so that the processes are killed before their folders are deleted.
+    running: BTreeMap<u8, ChildGuard>,
     folder: tempfile::TempDir,
     net: String,
     _claim: TcpListener,
-    running: BTreeMap<u8, Child>,
 }
 
 impl Site {
@@ -103,7 +104,7 @@ impl Site {
     }
 
     fn start(&mut self, machine: u8, line: &str) {
-        let child = self.command(line).stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
+        let child = ChildGuard::spawn(self.command(line).stdout(Stdio::null()).stderr(Stdio::null()));
         self.running.insert(machine, child);
     }
 
@@ -113,10 +114,7 @@ impl Site {
     }
 
     fn kill(&mut self, machine: u8) {
-        if let Some(mut child) = self.running.remove(&machine) {
-            let _ = child.kill();
-            let _ = child.wait();
-        }
+        self.running.remove(&machine);
     }
 
     /// Runs `lectern-monitor doctor` until its first finding for `check` has the severity `level`, such as `warning`.
@@ -137,14 +135,6 @@ impl Site {
         let address = cluster["address"].as_str().unwrap();
         let result = self.run(&format!("lectern-student --endpoint {address} --token-file {token_file} whoami --json"));
         (result.code == 0).then_some(result.stdout)
-    }
-}
-
-impl Drop for Site {
-    fn drop(&mut self) {
-        for machine in self.running.keys().copied().collect::<Vec<_>>() {
-            self.kill(machine);
-        }
     }
 }
 

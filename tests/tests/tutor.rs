@@ -5,7 +5,7 @@ use std::fs;
 
 use lectern_search::{Asker, Index};
 use lectern_test_kit::fake_ollama::{After, Reply, answer, done, line};
-use lectern_tests::program::{Person, RunResult};
+use lectern_tests::program::Person;
 use lectern_tests::tutored::{TutorConfig, TutoredClass, await_open_requests, events, thread};
 use lectern_tests::{Class, wait};
 use serde_json::Value;
@@ -164,12 +164,11 @@ fn quotes_released_notebooks_without_their_comments() {
 fn answer_is_stored_once_despite_leader_failure() {
     let pieces = vec![line("The loop ends ").into_bytes(), (line("[1].") + &done("stop", 300, 4)).into_bytes()];
     let mut tutored = TutoredClass::new(3, Reply::Pieces(pieces, After::Gate));
-    let asking = tutored.class.student.command(&["ask", "cs101", QUESTION, "--tutor"]).spawn().expect("it starts");
+    let asking = tutored.class.student.start(&["ask", "cs101", QUESTION, "--tutor"]);
     await_open_requests(&tutored.runtime, tutored.fake(), 1);
     tutored.class.cluster.kill_leader();
     tutored.fake().open_gate();
-    let ran = RunResult::new("ask".into(), asking.wait_with_output().expect("it ends")).ok();
-    let events = events(&ran);
+    let events = events(&asking.finish().ok());
     assert_eq!(events.last().expect("an end")["answer"]["end"], "answered");
     let messages = thread(&tutored.class.student, 1)["messages"].as_array().expect("messages").len();
     assert_eq!(messages, 2);
@@ -181,10 +180,9 @@ fn answer_is_stored_once_despite_leader_failure() {
 fn disconnect_cancels_model_request() {
     let silent = Reply::Pieces(vec![line("The loop ").into_bytes()], After::Silence);
     let tutored = TutoredClass::new(1, silent);
-    let mut asking = tutored.class.student.command(&["ask", "cs101", QUESTION, "--tutor"]).spawn().expect("it starts");
+    let asking = tutored.class.student.start(&["ask", "cs101", QUESTION, "--tutor"]);
     await_open_requests(&tutored.runtime, tutored.fake(), 1);
-    asking.kill().expect("it runs");
-    asking.wait().expect("it ends");
+    asking.kill();
     await_open_requests(&tutored.runtime, tutored.fake(), 0);
     assert_eq!(thread(&tutored.class.student, 1)["messages"].as_array().map(Vec::len), Some(1));
     tutored.fake().set_reply(answer("It ends [1]."));

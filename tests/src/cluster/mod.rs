@@ -15,7 +15,7 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use lectern_demo::{Network, Server};
 use serde_json::Value;
 
-use crate::program::{Person, RunResult, bin};
+use crate::program::{ChildGuard, Person, RunResult, bin};
 use crate::wait;
 
 pub use crate::wait::TIMEOUT;
@@ -228,6 +228,16 @@ impl Cluster {
             }
         }
         self.nodes[node as usize - 1] = Some(command.spawn().expect("lectern-server starts"));
+    }
+
+    /// Starts a server on the data directory `data`, outside the cluster. It has the addresses and the log of `node`,
+    /// which must be an unused number.
+    pub fn start_outsider(&self, node: u32, data: &Path) -> ChildGuard {
+        let log = File::create(self.log_path(node)).expect("the log opens");
+        let mut command = Command::new(bin("lectern-server"));
+        command.args(["run", "--data"]).arg(data);
+        command.args(["--client-listen", &self.address(node), "--peer-listen", &self.peer_address(node)]);
+        ChildGuard::spawn(command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(log))
     }
 
     /// Kills a node with SIGKILL and waits for it to exit.
@@ -454,6 +464,11 @@ pub fn free_net() -> (String, TcpListener) {
         let claim = TcpListener::bind(format!("{net}.254:7600")).ok()?;
         Some((net, claim))
     })
+}
+
+/// Returns a port that is free on 127.0.0.1.
+pub(crate) fn free_port() -> u16 {
+    TcpListener::bind("127.0.0.1:0").and_then(|it| it.local_addr()).expect("a free port").port()
 }
 
 /// Fetches the metrics served at `address` as text.

@@ -5,6 +5,7 @@ mod typed;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
+use std::time::Duration;
 
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
@@ -117,6 +118,13 @@ impl RunResult {
         let result = self.ok();
         serde_json::from_str(&result.stdout)
             .unwrap_or_else(|e| panic!("`{}` printed no JSON ({e}): {}", result.command, result.stdout))
+    }
+
+    /// Parses the last line of stdout as JSON. Panics unless the program succeeded.
+    #[track_caller]
+    pub fn last_json_line(self) -> Value {
+        let stdout = self.stdout.lines().last().unwrap_or_default().to_owned();
+        Self { stdout, ..self.ok() }.json()
     }
 
     /// Calls `run`, and repeats the call as long as the program reports an unknown outcome and advises a retry.
@@ -247,12 +255,7 @@ impl Person {
 
     /// Runs the program to completion with `--json`, with `input` on stdin.
     pub fn run_with_input(&self, args: &[&str], input: &str) -> RunResult {
-        RunResult::retry_unknown_outcome(|| {
-            let mut child = self.command(args).stdin(Stdio::piped()).spawn().expect("the program starts");
-            // Ignore a broken pipe: a program that rejects its arguments exits without reading stdin.
-            let _ = child.stdin.take().expect("standard input is piped").write_all(input.as_bytes());
-            RunResult::new(self.command_line(args), child.wait_with_output().expect("the program ends"))
-        })
+        RunResult::retry_unknown_outcome(|| run_to_completion(self.command(args), input.as_bytes()))
     }
 
     /// Creates a token called `name` for this user and returns its secret.
@@ -306,6 +309,12 @@ impl Running {
         let _ = self.child.kill();
         let _ = self.child.wait();
     }
+}
+
+/// Starts a command, and kills it with SIGKILL after `delay_ms`. A test varies the delay to interrupt each step.
+pub fn kill_after(command: &mut Command, delay_ms: u64) {
+    let _child = ChildGuard::spawn(command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()));
+    std::thread::sleep(Duration::from_millis(delay_ms));
 }
 
 /// A child process that is killed on drop, so that it can't outlive its test.

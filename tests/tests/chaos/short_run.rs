@@ -3,23 +3,13 @@
 
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::{Command, Stdio};
 
-use lectern_tests::wait;
+use lectern_tests::program::bin_dir;
+use lectern_tests::{RunResult, wait};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
-
-/// Returns the directory that contains `lectern-server`. This is `LECTERN_TEST_BIN`, which `scripts/test` sets. If that
-/// variable isn't set, it is the directory of `lectern-chaos`.
-fn bin_dir() -> PathBuf {
-    let default_dir =
-        Path::new(env!("CARGO_BIN_EXE_lectern-chaos")).parent().expect("the binary has a parent directory").to_owned();
-    let bin = std::env::var_os("LECTERN_TEST_BIN").map_or(default_dir, PathBuf::from);
-    let server = bin.join("lectern-server");
-    assert!(server.exists(), "{} is not built; run `cargo build` first", server.display());
-    bin
-}
 
 fn chaos(args: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_lectern-chaos"));
@@ -29,13 +19,9 @@ fn chaos(args: &[&str]) -> Command {
 
 /// Runs `lectern-chaos` to completion. Returns its JSON report and its standard error.
 fn run_chaos(args: &[&str]) -> (Value, String) {
-    let output = chaos(args).output().expect("the program starts");
-    let stderr = String::from_utf8_lossy(&output.stderr).into_owned();
-    assert!(output.status.success(), "the run ended with {}:\n{stderr}", output.status);
-    let line = String::from_utf8(output.stdout).expect("JSON is UTF-8");
-    let last = line.lines().last().unwrap_or_default();
-    let report = serde_json::from_str(last).unwrap_or_else(|error| panic!("{error}: {line}"));
-    (report, stderr)
+    let ran = RunResult::of(&mut chaos(args));
+    let stderr = ran.stderr.clone();
+    (ran.last_json_line(), stderr)
 }
 
 fn count_servers_in(dir: &Path) -> usize {

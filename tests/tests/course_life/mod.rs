@@ -5,6 +5,7 @@ mod purge;
 
 use std::fs;
 
+use lectern_tests::program::ChildGuard;
 use lectern_tests::{Class, Person, wait};
 
 #[test]
@@ -188,8 +189,8 @@ fn watch_does_not_show_submissions_of_other_students() {
     use std::io::{BufRead, BufReader};
     let class = Class::with_hw1(1, &[]);
     let peer = class.another_student("bob");
-    let mut watch = class.student.command(&["watch"]).spawn().expect("the program starts");
-    let lines = BufReader::new(watch.stdout.take().expect("standard output is piped")).lines();
+    let mut watch = ChildGuard::spawn(&mut class.student.command(&["watch"]));
+    let lines = BufReader::new(watch.0.stdout.take().expect("standard output is piped")).lines();
     // The first assignment event shows that the watch has started. Each iteration of the loop below ends by creating an
     // assignment. So the second assignment event means that the watch has seen a full iteration.
     let assignments = |kinds: &[String]| kinds.iter().filter(|kind| *kind == "assignment").count();
@@ -210,9 +211,7 @@ fn watch_does_not_show_submissions_of_other_students() {
         class.assignment(&format!("more-{}", class.attempts(&peer, "cs101/hw1")), &[]);
         reader.is_finished()
     });
-    // The process may have exited already.
-    let _ = watch.kill();
-    let _ = watch.wait();
+    drop(watch);
     let kinds = reader.join().expect("every line was JSON");
     assert_eq!(assignments(&kinds), 2, "the watch exited early: {kinds:?}");
     assert!(!kinds.iter().any(|kind| kind == "submission"), "another student's submission event leaked: {kinds:?}");
