@@ -9,6 +9,7 @@ use std::process::{Command, Stdio};
 use std::time::SystemTime;
 
 use lectern_tests::cluster::{PASSWORD, TIMEOUT};
+use lectern_tests::disk::{copy, files_below, flip_bit, largest_file};
 use lectern_tests::program::{ChildGuard, bin, kill_after, server};
 use lectern_tests::{Class, Person, RunResult, wait};
 use rustix::process::{Pid, Signal, kill_process};
@@ -86,43 +87,19 @@ impl Repository {
 
     /// Copies the repository and flips one bit in the copy's largest object.
     fn damaged_copy(&self, to: PathBuf) -> Self {
-        copy_dir(&self.dir, &to);
-        let objects = list_files(&to.join("objects"));
-        let (largest, _) = objects.into_iter().max_by_key(|(_, (length, _))| *length).expect("an object");
-        let mut content = fs::read(&largest).expect("the copied file exists");
-        let middle = content.len() / 2;
-        content[middle] ^= 1;
-        fs::write(&largest, content).expect("the copied file exists");
+        copy(&self.dir, &to);
+        flip_bit(&largest_file(&to.join("objects"), "")).expect("the object has content");
         Self { dir: to, passphrase: self.passphrase.clone() }
-    }
-}
-
-fn copy_dir(from: &Path, to: &Path) {
-    fs::create_dir_all(to).expect("the folder is writable");
-    for entry in fs::read_dir(from).expect("the path is readable") {
-        let path = entry.expect("the path is readable").path();
-        let target = to.join(path.file_name().expect("the path has a file name"));
-        if path.is_dir() {
-            copy_dir(&path, &target);
-        } else {
-            fs::copy(&path, &target).expect("the file can be copied");
-        }
     }
 }
 
 /// Returns every file under `dir`, with its size and modification time.
 fn list_files(dir: &Path) -> BTreeMap<PathBuf, (u64, SystemTime)> {
-    let mut found = BTreeMap::new();
-    for entry in fs::read_dir(dir).expect("the path is readable") {
-        let path = entry.expect("the path is readable").path();
+    let describe = |path: PathBuf| {
         let metadata = fs::symlink_metadata(&path).expect("the path exists");
-        if metadata.is_dir() {
-            found.extend(list_files(&path));
-        } else {
-            found.insert(path, (metadata.len(), metadata.modified().expect("the modification time is available")));
-        }
-    }
-    found
+        (path, (metadata.len(), metadata.modified().expect("the modification time is available")))
+    };
+    files_below(dir).into_iter().map(describe).collect()
 }
 
 /// Starts the only node of the restored cluster.

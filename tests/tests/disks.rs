@@ -2,10 +2,10 @@
 //! rather than serve wrong data.
 
 use std::io::Write as _;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use lectern_tests::cluster::{STEADY_LEADER, TIMEOUT, random_bytes};
-use lectern_tests::disk::SmallDisk;
+use lectern_tests::disk::{SmallDisk, largest_file};
 use lectern_tests::load::{client, save_drafts};
 use lectern_tests::{Class, Cluster, RunResult, wait};
 use tonic::transport::Endpoint;
@@ -268,14 +268,6 @@ fn assert_startup_deletes(leftover: &str) {
     class.cluster.assert_none_stopped();
 }
 
-/// Returns the largest file in `dir` whose name ends with `suffix`.
-fn largest(dir: &Path, suffix: &str) -> PathBuf {
-    let files = std::fs::read_dir(dir).expect("the path exists").map(|entry| entry.expect("readable").path());
-    let named = files.filter(|path| path.to_string_lossy().ends_with(suffix));
-    let size = |path: &PathBuf| std::fs::metadata(path).map_or(0, |metadata| metadata.len());
-    named.max_by_key(size).unwrap_or_else(|| panic!("no *{suffix} in {}", dir.display()))
-}
-
 /// Flips one bit at each of the `positions`, which are fractions of the file's length.
 fn flip_bits(file: &Path, positions: impl Iterator<Item = f64>) {
     let mut bytes = std::fs::read(file).expect("the path exists");
@@ -301,7 +293,7 @@ fn node_stops_at_startup_if_its_log_is_corrupt() {
     let node = follower(&mut class);
     class.cluster.kill(node);
     let log = class.cluster.data_dir(node).join("log");
-    flip_bits(&largest(&log, ".log"), std::iter::once(0.5));
+    flip_bits(&largest_file(&log, ".log"), std::iter::once(0.5));
     class.cluster.start_node(node);
     let output = await_stop(&mut class, node);
     // A corrupted record length can look like a truncated write. In that case, the node notices that its state is ahead
@@ -322,7 +314,7 @@ fn node_stops_if_its_state_is_corrupt() {
     // A clean shutdown flushes all state to SST files.
     assert_eq!(class.cluster.terminate(node), Some(0));
     let state = class.cluster.data_dir(node).join("state/initial");
-    flip_bits(&largest(&state, ".sst"), (0..40).map(|part| f64::from(part) / 100.0));
+    flip_bits(&largest_file(&state, ".sst"), (0..40).map(|part| f64::from(part) / 100.0));
     class.cluster.start_node(node);
     let output = await_stop(&mut class, node);
     assert!(output.contains("Corruption") || output.contains("damaged"), "{output}");

@@ -3,7 +3,7 @@
 use std::fs;
 
 use crate::layers::{is_for_tests, product_code};
-use crate::layout::{add_sources, root};
+use crate::layout::{root, sources_in};
 
 const CRATES: [&str; 5] =
     ["tui-instructor/src", "tui-student/src", "tui-monitor/src", "crates/tui-kit/src", "crates/frontend/src/features"];
@@ -92,20 +92,15 @@ fn spells_out_key(text: &str) -> bool {
 
 /// Returns each string literal of the apps, with its file.
 fn all_literals() -> Vec<(String, String)> {
-    let mut files = Vec::new();
-    for name in CRATES {
-        add_sources(&root().join(name), &mut files);
-    }
-
     let mut found = Vec::new();
-    for file in &files {
+    for file in CRATES.iter().flat_map(|name| sources_in(&root().join(name))) {
         let relative = file.strip_prefix(root()).expect("the file is in the workspace");
         let name = relative.to_string_lossy().replace('\\', "/");
         if is_for_tests(relative) || TABLES.iter().any(|table| name.contains(table)) {
             continue;
         }
 
-        let code = product_code(&fs::read_to_string(file).expect("a source can be read"));
+        let code = product_code(&fs::read_to_string(&file).expect("a source can be read"));
         found.extend(literals(&code).into_iter().map(|literal| (name.clone(), literal)));
     }
     found

@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::layout::{add_sources, root};
+use crate::layout::{root, sources_in};
 
 /// A crate's top-level modules, from the top layer down. The modules of one layer may import each other.
 type Layers = &'static [&'static [&'static str]];
@@ -123,11 +123,8 @@ fn violations(layers: Layers, file: &Path, code: &str) -> Vec<String> {
 /// Returns the product's files in a folder, each with its path in that folder and its code.
 fn product_files(folder: &str) -> Vec<(PathBuf, String)> {
     let folder = root().join(folder);
-    let mut paths = Vec::new();
-    add_sources(&folder, &mut paths);
-
     let mut files = Vec::new();
-    for path in paths {
+    for path in sources_in(&folder) {
         let file = path.strip_prefix(&folder).expect("the file is in the folder");
         if !is_for_tests(file) {
             files.push((file.to_owned(), product_code(&fs::read_to_string(&path).expect("a source file"))));

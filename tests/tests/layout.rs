@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use lectern_tests::RunResult;
+use lectern_tests::{RunResult, disk};
 use serde_json::Value;
 
 /// The crates in `proto/` and `crates/`, from the lowest layer up. Every other crate is above them.
@@ -123,15 +123,12 @@ fn long_tests_exist_and_are_ignored() {
     }
 }
 
-pub(crate) fn add_sources(folder: &Path, sources: &mut Vec<PathBuf>) {
-    for entry in fs::read_dir(folder).expect("a folder of sources") {
-        let path = entry.expect("an entry").path();
-        if path.is_dir() {
-            add_sources(&path, sources);
-        } else if path.extension().is_some_and(|extension| extension == "rs") {
-            sources.push(path);
-        }
-    }
+/// Returns the Rust files below a folder.
+pub(crate) fn sources_in(folder: &Path) -> Vec<PathBuf> {
+    assert!(folder.is_dir(), "{} is not a folder", folder.display());
+    let mut files = disk::files_below(folder);
+    files.retain(|path| path.extension().is_some_and(|extension| extension == "rs"));
+    files
 }
 
 /// After a power cut, a rename without a sync can leave empty files under their final name.
@@ -156,7 +153,7 @@ fn finished_files_are_published_with_a_sync() {
     let mut sources = Vec::new();
     for folder in packages().iter().map(|package| path(&package["manifest_path"]).with_file_name("src")) {
         if folder.exists() {
-            add_sources(&folder, &mut sources);
+            sources.extend(sources_in(&folder));
         }
     }
 
@@ -169,19 +166,12 @@ fn finished_files_are_published_with_a_sync() {
     assert!(sources.is_empty(), "use lectern_base::atomic_file::publish in {sources:?}");
 }
 
-fn app_sources() -> Vec<PathBuf> {
-    let mut sources = Vec::new();
-    for app in ["tui-student/src", "tui-instructor/src", "crates/frontend/src/features", "crates/frontend/src/git"] {
-        add_sources(&root().join(app), &mut sources);
-    }
-    sources
-}
-
 /// A read that has timed out must not look like an empty list or an old server.
 #[test]
 fn apps_drop_no_error_of_a_read() {
+    let apps = ["tui-student/src", "tui-instructor/src", "crates/frontend/src/features", "crates/frontend/src/git"];
     let mut dropped = Vec::new();
-    for path in app_sources() {
+    for path in apps.iter().flat_map(|app| sources_in(&root().join(app))) {
         let source = fs::read_to_string(&path).expect("a source file");
         for statement in source.split([';', '{', '}']) {
             let statement: String = statement.split_whitespace().collect();

@@ -1,12 +1,11 @@
 //! Tests nodes that come back with older copies of their disks, as after restoring a virtual machine.
 
 use std::fs;
-use std::process::Command;
 use std::time::{Duration, Instant};
 
 use lectern_tests::cluster::QUICK_MEMBERSHIP;
 use lectern_tests::program::server;
-use lectern_tests::{Class, Cluster};
+use lectern_tests::{Class, Cluster, disk};
 
 fn submit(class: &Class) {
     class.student.submit_text("cs101/hw1", "work").ok();
@@ -21,7 +20,7 @@ fn roll_back(nodes: &[u32]) -> (Class, usize) {
     for node in nodes {
         class.cluster.kill(*node);
         let data = class.cluster.data_dir(*node);
-        assert!(Command::new("cp").arg("-a").arg(&data).arg(data.with_extension("old")).status().unwrap().success());
+        disk::copy(&data, &data.with_extension("old"));
     }
     class.cluster.start_all();
     // Nodes report their progress twice a second, and store the reports every two seconds.

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use lectern_tests::cluster::TIMEOUT;
+use lectern_tests::disk::flip_bit;
 use lectern_tests::{Class, Cluster, RunResult, wait};
 use lectern_tls::certs::{Authority, ValidityPeriod};
 use lectern_tls::{ClientConfig, OwnCertificate, Trust};
@@ -133,10 +134,7 @@ fn single_node_refuses_only_the_corrupt_file() {
     for entry in fs::read_dir(state).expect("the state directory is readable") {
         let path = entry.expect("an entry").path();
         if path.extension().is_some_and(|ending| ending == "blob") {
-            let mut bytes = fs::read(&path).expect("readable");
-            let middle = bytes.len() / 2;
-            bytes[middle] ^= 4;
-            fs::write(&path, bytes).expect("writable");
+            flip_bit(&path).expect("the file has content");
         }
     }
     assert!(class.cluster.is_running(1));

@@ -3,14 +3,13 @@
 
 use std::io::{Read as _, Write as _};
 use std::net::{Shutdown, TcpListener, TcpStream};
-use std::path::Path;
-use std::process::Command;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use lectern_proto::internal::v1::{Hello, Introduction, PeerFrame, Proof, peer_frame, peer_reply};
 use lectern_rpc::internal::v1::peer_service_client::PeerServiceClient;
 use lectern_tests::cluster::{STEADY_LEADER, TIMEOUT};
+use lectern_tests::disk::copy;
 use lectern_tests::{Class, Cluster, wait};
 use prost::Message as _;
 use serde_json::Value;
@@ -186,11 +185,6 @@ fn replayed_handshake_is_refused() {
     await_line(&cluster, 1, &refusal);
     assert_eq!(count_log_lines(&cluster, 1, &refusal), 1);
     cluster.assert_none_stopped();
-}
-
-fn copy(from: &Path, to: &Path) {
-    let copied = Command::new("cp").arg("-r").args([from, to]).status().expect("cp runs");
-    assert!(copied.success(), "{} cannot be copied", from.display());
 }
 
 /// The second process exits, and the original node keeps working.

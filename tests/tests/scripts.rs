@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use lectern_tests::cluster::{QUICK_MEMBERSHIP, TIMEOUT};
-use lectern_tests::{Launch, Person, RunResult, wait};
+use lectern_tests::{Launch, Person, RunResult, disk, wait};
 use serde_json::Value;
 
 /// With these variables, a script installs no library and leaves the checkout's choice of RocksDB alone.
@@ -532,8 +532,7 @@ fn copied_cluster_uses_its_own_data() {
     assert!(!absolute.contains("\"..") && absolute != relative, "{absolute}");
     for text in [absolute, relative] {
         std::fs::write(&config, text).expect("the file is writable");
-        let copied = Command::new("cp").arg("-R").args([&first, &copy]).status().expect("cp runs");
-        assert!(copied.success());
+        disk::copy(&first, &copy);
         let aside = dir.path().join("aside");
         std::fs::rename(&first, &aside).expect("the folder is not in use");
         cluster("start", &copy);
@@ -553,7 +552,7 @@ fn copy_of_running_cluster_does_not_start() {
     };
     cluster("start", &first).ok();
     cluster("stop", &first).ok();
-    assert!(Command::new("cp").arg("-R").args([&first, &copy]).status().expect("cp runs").success());
+    disk::copy(&first, &copy);
     cluster("start", &first).ok();
     let refused = cluster("start", &copy);
     cluster("stop", &first).ok();

@@ -1,13 +1,12 @@
 //! Tests the disk scrub. A running node must detect a single flipped bit, name the damaged file, and tell the operator
 //! what to do.
 
-use std::fs::{self, File};
 use std::io;
-use std::os::unix::fs::FileExt as _;
 use std::path::{Path, PathBuf};
 
 use lectern_tests::Class;
 use lectern_tests::cluster::TIMEOUT;
+use lectern_tests::disk::{flip_bit, largest_file};
 use lectern_tests::wait;
 
 /// Config that makes a node scrub its disk continuously.
@@ -32,45 +31,12 @@ fn await_scrub(class: &Class) {
     wait::until_true("two scrubs", || finished() >= before + 2);
 }
 
-/// Returns the largest file under `dir` whose name ends with `suffix`.
-fn largest_file(dir: &Path, suffix: &str) -> PathBuf {
-    let mut found: Vec<(u64, PathBuf)> = Vec::new();
-    let mut dirs = vec![dir.to_path_buf()];
-    while let Some(dir) = dirs.pop() {
-        for entry in fs::read_dir(&dir).expect("a folder") {
-            let entry = entry.expect("an entry");
-            let path = entry.path();
-            // The running node may have deleted the file.
-            let Ok(metadata) = entry.metadata() else { continue };
-            if metadata.is_dir() {
-                dirs.push(path);
-            } else if path.to_string_lossy().ends_with(suffix) {
-                found.push((metadata.len(), path));
-            }
-        }
-    }
-    found.into_iter().max().unwrap_or_else(|| panic!("no {suffix} in {}", dir.display())).1
-}
-
-/// Flips one bit in the middle of a file.
-fn flip_bit(path: &Path) {
-    try_flip_bit(path).expect("the file exists and is not empty");
-}
-
-fn try_flip_bit(path: &Path) -> io::Result<()> {
-    let file = File::options().read(true).write(true).open(path)?;
-    let middle = file.metadata()?.len() / 2;
-    let mut byte = [0];
-    file.read_exact_at(&mut byte, middle)?;
-    file.write_all_at(&[byte[0] ^ 4], middle)
-}
-
 /// Corrupts the largest file in `folder` whose name ends in `suffix`, while the node runs. Returns the file's path once
 /// the node stops, or `None` if the file is empty or is deleted before the node stops.
 fn corrupt_file(class: &mut Class, folder: &str, suffix: &str) -> Option<PathBuf> {
     let path = largest_file(&class.cluster.data_dir(1).join(folder), suffix);
     // Each scrub flushes the write-ahead log, and replaces it with an empty one.
-    if let Err(error) = try_flip_bit(&path) {
+    if let Err(error) = flip_bit(&path) {
         assert!(matches!(error.kind(), io::ErrorKind::NotFound | io::ErrorKind::UnexpectedEof), "{error}");
         return None;
     }
@@ -133,7 +99,7 @@ fn node_stops_if_a_state_table_is_corrupt() {
 fn only_node_continues_with_a_damaged_upload() {
     let mut class = scrubbing_class();
     let path = largest_file(&class.cluster.data_dir(1).join("state"), ".blob");
-    flip_bit(&path);
+    flip_bit(&path).expect("the file has content");
     let finding = format!("On node 1, {} is damaged", path.display());
     class.cluster.await_doctor(&finding);
     // No scrub is due after this restart, so the node must remember the damage.
@@ -143,7 +109,7 @@ fn only_node_continues_with_a_damaged_upload() {
     class.cluster.await_doctor(&finding);
 
     class.cluster.terminate(1);
-    flip_bit(&path);
+    flip_bit(&path).expect("the file has content");
     class.cluster.start_all();
     wait::until_true("the repair to be noticed", || class.cluster.status()["nodes"][0]["notice"] == "");
 }
@@ -167,7 +133,7 @@ fn submitting_again_replaces_a_damaged_copy() {
 
 fn assert_repaired_by(run: impl FnOnce(&mut Class, &[&str])) {
     let mut class = scrubbing_class();
-    flip_bit(&largest_file(&class.cluster.data_dir(1).join("state"), ".blob"));
+    flip_bit(&largest_file(&class.cluster.data_dir(1).join("state"), ".blob")).expect("the file has content");
     class.cluster.await_doctor("is damaged");
     let essay = class.cluster.path("essay");
     run(&mut class, &["submit", "cs101/hw1", essay.to_str().expect("UTF-8")]);

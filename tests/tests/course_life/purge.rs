@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::program::Person;
 use lectern_tests::runners::Runners;
-use lectern_tests::{Class, wait};
+use lectern_tests::{Class, disk, wait};
 use memchr::memmem::Finder;
 
 const AUTOGRADER: &str = r#"#!/bin/bash
@@ -28,16 +28,10 @@ fn word(name: &str) -> String {
 /// Returns the files under `folder` that contain a part of `word`.
 fn files_with(folder: &Path, word: &str) -> Vec<PathBuf> {
     let parts: Vec<Finder<'_>> = word.as_bytes().chunks(12).map(Finder::new).collect();
-    let mut found = Vec::new();
+    let mut files = disk::files_below(folder);
     // Ignore errors, because a running node may delete files at any time.
-    for path in fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path()) {
-        if path.is_dir() {
-            found.extend(files_with(&path, word));
-        } else if fs::read(&path).is_ok_and(|bytes| parts.iter().any(|part| part.find(&bytes).is_some())) {
-            found.push(path);
-        }
-    }
-    found
+    files.retain(|path| fs::read(path).is_ok_and(|bytes| parts.iter().any(|part| part.find(&bytes).is_some())));
+    files
 }
 
 /// Returns the top-level folders of a node's data directory, such as `log`, that contain a part of `word`.
