@@ -15,7 +15,8 @@ struct State {
     drops_replies: bool,
     trigger: Option<Trigger>,
     connections: Vec<Arc<TcpStream>>,
-    recorded: Vec<u8>,
+    /// For each connection, first the bytes from the client and then those from the node.
+    recorded: Vec<Vec<u8>>,
 }
 
 /// Once clients have sent `text` more than `spared` times, the proxy starts dropping replies.
@@ -71,7 +72,12 @@ impl Proxy {
 
     /// Returns all bytes that the proxy has received so far, on all connections and in both directions.
     pub fn recorded(&self) -> Vec<u8> {
-        self.state().recorded.clone()
+        self.state().recorded.concat()
+    }
+
+    /// Returns the bytes that the client has sent on each connection so far.
+    pub fn requests(&self) -> Vec<Vec<u8>> {
+        self.state().recorded.iter().step_by(2).cloned().collect()
     }
 
     /// Closes all connections and stops dropping traffic, so that new connections work normally.
@@ -90,6 +96,9 @@ impl Proxy {
 
     /// Starts a thread that records one direction of a connection, and forwards the data that `passes`.
     fn forward(&self, from: Arc<TcpStream>, to: Arc<TcpStream>, passes: fn(&mut State, &[u8]) -> bool) {
+        let index = self.state().recorded.len();
+        self.state().recorded.push(Vec::new());
+
         let proxy = self.clone();
         thread::spawn(move || {
             let mut buffer = [0; 16 * 1024];
@@ -99,7 +108,7 @@ impl Proxy {
                     Ok(0) | Err(_) => break,
                     Ok(count) => &buffer[..count],
                 };
-                proxy.state().recorded.extend_from_slice(data);
+                proxy.state().recorded[index].extend_from_slice(data);
                 let is_passed = passes(&mut proxy.state(), data);
                 if is_passed && to.as_ref().write_all(data).is_err() {
                     break;

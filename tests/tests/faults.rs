@@ -165,14 +165,10 @@ async fn requests_with_same_idempotency_key_create_one_submission() {
 #[test]
 #[ignore = "slow"]
 fn retrying_after_lost_reply_creates_one_submission() {
-    let mut class = Class::with_hw1(1, &[]);
+    let (class, proxy) = class_behind_proxy();
+    class.assignment("hw1", &[]);
     let direct = class.cluster.address(1);
-    let proxy_address = direct.replace(".1:7600", ".9:7600");
-    class.cluster.kill(1);
-    class.cluster.extra_config = format!("client_advertise = {proxy_address:?}\n");
-    class.cluster.start_all();
-    let proxy = Proxy::start(&proxy_address, &direct);
-    let client = Arc::new(client(&class.student, &proxy_address));
+    let client = Arc::new(client(&class.student, &direct.replace(".1:7600", ".9:7600")));
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
     runtime.block_on(client.call(v1::WhoAmIRequest {})).expect("the proxy forwards");
     proxy.drop_replies();

@@ -1,15 +1,15 @@
 //! Tests peer authentication without certificates: callers without the cluster secret, replayed handshakes, and copies
 //! of a node's data directory.
 
-use std::io::{Read as _, Write as _};
-use std::net::{Shutdown, TcpListener, TcpStream};
-use std::sync::{Arc, Mutex};
+use std::io::Write as _;
+use std::net::TcpStream;
 use std::time::{Duration, Instant};
 
 use lectern_proto::internal::v1::{Hello, Introduction, PeerFrame, Proof, peer_frame, peer_reply};
 use lectern_rpc::internal::v1::peer_service_client::PeerServiceClient;
 use lectern_tests::cluster::{STEADY_LEADER, TIMEOUT};
 use lectern_tests::disk::copy;
+use lectern_tests::proxy::Proxy;
 use lectern_tests::{Class, Cluster, wait};
 use prost::Message as _;
 use serde_json::Value;
@@ -125,49 +125,13 @@ fn peer_without_cluster_secret_is_refused() {
     cluster.assert_none_stopped();
 }
 
-/// Starts a TCP proxy from `listen` to `target`. Returns one buffer per connection. Each buffer records the bytes sent
-/// by the connecting side.
-fn start_recording_proxy(listen: &str, target: &str) -> Arc<Mutex<Vec<Vec<u8>>>> {
-    let listener = TcpListener::bind(listen).expect("the address is free");
-    let recordings = Arc::new(Mutex::new(Vec::new()));
-    let (buffers, target) = (Arc::clone(&recordings), target.to_owned());
-    std::thread::spawn(move || {
-        for mut caller in listener.incoming().map_while(Result::ok) {
-            let Ok(mut node) = TcpStream::connect(&target) else { continue };
-            let (mut back_from, mut back_to) = (
-                node.try_clone().expect("a socket can be cloned"),
-                caller.try_clone().expect("a socket can be cloned"),
-            );
-            std::thread::spawn(move || drop(std::io::copy(&mut back_from, &mut back_to)));
-            let index = {
-                let mut buffers = buffers.lock().expect("the lock is not poisoned");
-                buffers.push(Vec::new());
-                buffers.len() - 1
-            };
-            let buffers = Arc::clone(&buffers);
-            std::thread::spawn(move || {
-                let mut buffer = [0; 4096];
-                while let Ok(count @ 1..) = caller.read(&mut buffer) {
-                    buffers.lock().expect("the lock is not poisoned")[index].extend_from_slice(&buffer[..count]);
-                    if node.write_all(&buffer[..count]).is_err() {
-                        break;
-                    }
-                }
-                // Ignore errors, since either side may have closed the connection already.
-                let _ = node.shutdown(Shutdown::Both);
-            });
-        }
-    });
-    recordings
-}
-
 #[test]
 #[ignore = "slow"]
 fn replayed_handshake_is_refused() {
     let mut cluster = Cluster::bootstrap(3);
     let direct = cluster.peer_address(1);
     let proxy_address = direct.replace(".1:7601", ".9:7601");
-    let recordings = start_recording_proxy(&proxy_address, &direct);
+    let proxy = Proxy::start(&proxy_address, &direct);
     cluster.node_config.push((2, format!("[peers]\n1 = {proxy_address:?}\n")));
     cluster.start_all();
     await_line(&cluster, 2, &["connected to a peer", &proxy_address]);
@@ -176,8 +140,7 @@ fn replayed_handshake_is_refused() {
     let sender = cluster.peer_address(2);
     let has_handshake = |bytes: &[u8]| String::from_utf8_lossy(bytes).contains(&sender);
     let bytes = wait::until("the proxy to record peer traffic", TIMEOUT, || {
-        let recordings = recordings.lock().expect("the lock is not poisoned");
-        recordings.iter().find(|bytes| bytes.len() > 1_000 && has_handshake(bytes)).cloned()
+        proxy.requests().into_iter().find(|bytes| bytes.len() > 1_000 && has_handshake(bytes))
     });
     let mut replay = TcpStream::connect(&direct).expect("the node listens");
     replay.write_all(&bytes).expect("it reads");
