@@ -50,6 +50,13 @@ impl Class {
         class
     }
 
+    /// Starts a bootstrapped cluster, and sets up the class on it with the assignment `cs101/hw1`.
+    pub fn with_hw1_on(cluster: Cluster) -> Self {
+        let class = Self::with_cluster(cluster);
+        class.assignment("hw1", &[]);
+        class
+    }
+
     /// Sets up the class on nodes whose `server.toml` has these extra lines.
     pub fn with_config(nodes: u32, lines: &str) -> Self {
         Self::with_cluster(Cluster::bootstrap(nodes).with_config(lines))

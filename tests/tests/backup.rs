@@ -324,18 +324,8 @@ fn killed_backup_or_restore_can_be_retried() {
     let node = class.cluster.data_dir(1);
     let delays_ms = [1, 20, 50, 100, 200, 400, 800];
     for delay_ms in delays_ms {
-        kill_after(
-            Command::new(bin("lectern-server")).args([
-                "backup",
-                "--data",
-                path_str(&node),
-                "--to",
-                from,
-                "--passphrase-file",
-                passphrase,
-            ]),
-            delay_ms,
-        );
+        let back_up = ["backup", "--data", path_str(&node), "--to", from, "--passphrase-file", passphrase];
+        kill_after(Command::new(bin("lectern-server")).args(back_up), delay_ms);
         let listed = repository.run_subcommand(&["list"]).json();
         if listed["backups"].as_array().is_some_and(|backups| !backups.is_empty()) {
             repository.run_subcommand(&["verify", "--all"]).ok();

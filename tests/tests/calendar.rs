@@ -90,7 +90,5 @@ fn extension_for_outage_is_applied_once_and_shown_in_calendars() {
         (&audit["entries"][0]["action"], &audit["entries"][0]["reason"]),
         (&"outage.extend".into(), &"the leader died".into())
     );
-    class.cluster.start_node(killed);
-    class.cluster.await_caught_up();
-    class.cluster.assert_none_stopped();
+    class.cluster.restart_and_catch_up(killed);
 }

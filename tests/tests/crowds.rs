@@ -44,8 +44,7 @@ fn flood_of_idle_connections_does_not_block_node() {
     let mut cluster = Cluster::bootstrap(3);
     cluster.open_files = Some(OPEN_FILES);
     cluster.extra_config = STEADY_LEADER.into();
-    let mut class = Class::with_cluster(cluster);
-    class.assignment("hw1", &[]);
+    let mut class = Class::with_hw1_on(cluster);
     let leader = class.cluster.await_leader();
     let before = term(&class.cluster);
     // Flood both the client port and the peer port of the leader.

@@ -24,12 +24,6 @@ const RESERVE_MIB: u32 = 512;
 /// A disk size that is smaller than the reserve.
 const BELOW_RESERVE_MIB: u32 = 400;
 
-/// Waits for a leader, then returns one of the followers.
-fn follower(class: &mut Class) -> u32 {
-    let leader = class.cluster.await_leader();
-    (1..=3).find(|node| *node != leader).expect("three nodes")
-}
-
 /// Waits for a node to exit with an error, and returns its log.
 fn await_stop(class: &mut Class, node: u32) -> String {
     let status = class.cluster.await_exit(node);
@@ -47,9 +41,7 @@ fn with_faulty_syncs(config: &str) -> Class {
         std::fs::write(&file, "").expect("the folder is writable");
         cluster.node_env.push((node, "LECTERN_FAULT_LOG_SYNC".into(), format!("@{}", file.display())));
     }
-    let class = Class::with_cluster(cluster);
-    class.assignment("hw1", &[]);
-    class
+    Class::with_hw1_on(cluster)
 }
 
 fn submit(class: &Class, text: &str) {
@@ -61,7 +53,7 @@ fn submit(class: &Class, text: &str) {
 fn node_stops_without_losing_data_when_a_sync_fails() {
     let mut class = with_faulty_syncs("");
     // First make a follower's sync fail. Once the follower has recovered, make the leader's sync fail.
-    let follower = follower(&mut class);
+    let follower = class.cluster.await_follower();
     for round in 1..=2 {
         let node = if round == 1 { follower } else { class.cluster.await_leader() };
         class.file(&format!("sync{node}"), "fail");
@@ -70,8 +62,7 @@ fn node_stops_without_losing_data_when_a_sync_fails() {
         assert!(output.contains("lectern-server aborts:") && output.contains("Input/output error"), "{output}");
         submit(&class, &format!("without node {node}"));
         class.file(&format!("sync{node}"), "");
-        class.cluster.start_node(node);
-        class.cluster.await_caught_up();
+        class.cluster.restart_and_catch_up(node);
     }
     assert_eq!(class.attempts(&class.student, "cs101/hw1"), 4);
     class.cluster.assert_none_stopped();
@@ -109,8 +100,7 @@ fn hung_disk_of_a_single_server_is_an_outage() {
     let mut cluster = Cluster::bootstrap(1);
     let fault = format!("@{}", cluster.path("sync1").display());
     cluster.node_env.push((1, "LECTERN_FAULT_LOG_SYNC".into(), fault));
-    let class = Class::with_cluster(cluster);
-    class.assignment("hw1", &[]);
+    let class = Class::with_hw1_on(cluster);
     let outages = || class.instructor.run_line("outage list").column("outages", "began_at").len();
     let earlier = outages();
 
@@ -207,13 +197,12 @@ fn fill_disk(path: &Path) {
 #[ignore = "needs root"]
 fn node_with_full_disk_is_down_until_space_is_freed() {
     let mut class = Class::with_hw1(3, &[]);
-    let node = follower(&mut class);
+    let node = class.cluster.await_follower();
     class.cluster.kill(node);
     let Some(disk) = SmallDisk::for_node(&class.cluster, node, DISK_MIB) else {
         return;
     };
-    class.cluster.start_node(node);
-    class.cluster.await_caught_up();
+    class.cluster.restart_and_catch_up(node);
     fill_disk(&class.cluster.data_dir(node).join("filler"));
     // RocksDB preallocates space, so the first few essays fit even though the disk is full.
     let mut attempts = 0_u32;
@@ -231,8 +220,7 @@ fn node_with_full_disk_is_down_until_space_is_freed() {
     // Enlarge the disk. Deleting the filler file may not free enough space, because a starting node flushes the data
     // that it previously held in memory.
     disk.resize(LARGE_DISK_MIB);
-    class.cluster.start_node(node);
-    class.cluster.await_caught_up();
+    class.cluster.restart_and_catch_up(node);
     assert_eq!(class.attempts(&class.student, "cs101/hw1"), attempts as usize + 1);
     class.cluster.assert_none_stopped();
 }
@@ -253,7 +241,7 @@ fn startup_deletes_backup_checkpoint_on_full_disk() {
 /// Checks that the node deletes the directory and starts successfully.
 fn assert_startup_deletes(leftover: &str) {
     let mut class = Class::with_nodes(3);
-    let node = follower(&mut class);
+    let node = class.cluster.await_follower();
     class.cluster.kill(node);
     let Some(_disk) = SmallDisk::for_node(&class.cluster, node, DISK_MIB) else {
         return;
@@ -262,8 +250,7 @@ fn assert_startup_deletes(leftover: &str) {
     std::fs::create_dir_all(&leftover).expect("the disk has free space");
     std::fs::write(leftover.join("CURRENT"), "MANIFEST-000004\n").expect("the disk has free space");
     fill_disk(&leftover.join("000009.blob"));
-    class.cluster.start_node(node);
-    class.cluster.await_caught_up();
+    class.cluster.restart_and_catch_up(node);
     assert!(!leftover.exists());
     class.cluster.assert_none_stopped();
 }
@@ -290,7 +277,7 @@ fn node_stops_at_startup_if_its_log_is_corrupt() {
     let mut class = Class::with_hw1(3, &[]);
     (1..=10).for_each(|round| submit(&class, &format!("round {round}")));
     class.cluster.await_caught_up();
-    let node = follower(&mut class);
+    let node = class.cluster.await_follower();
     class.cluster.kill(node);
     let log = class.cluster.data_dir(node).join("log");
     flip_bits(&largest_file(&log, ".log"), std::iter::once(0.5));
@@ -309,7 +296,7 @@ fn node_stops_at_startup_if_its_log_is_corrupt() {
 fn node_stops_if_its_state_is_corrupt() {
     let mut class = Class::with_hw1(3, &[]);
     (1..=10).for_each(|round| submit(&class, &format!("round {round}")));
-    let node = follower(&mut class);
+    let node = class.cluster.await_follower();
     class.cluster.await_caught_up();
     // A clean shutdown flushes all state to SST files.
     assert_eq!(class.cluster.terminate(node), Some(0));
@@ -325,11 +312,10 @@ fn node_stops_if_its_state_is_corrupt() {
 #[ignore = "slow"]
 fn diverged_node_stops_while_cluster_continues() {
     let mut class = Class::with_hw1(3, &[]);
-    let node = follower(&mut class);
+    let node = class.cluster.await_follower();
     class.cluster.kill(node);
     class.cluster.node_env.push((node, "LECTERN_FAULT_STATE_HASH".into(), "differs".into()));
-    class.cluster.start_node(node);
-    class.cluster.await_caught_up();
+    class.cluster.restart_and_catch_up(node);
     let client = client(&class.student, &class.cluster.endpoints());
     // Nodes compare states every 1,000 entries, but only with peers that are connected at that moment.
     wait::until_true("the comparison", || {

@@ -46,8 +46,7 @@ impl Campus {
             cluster.node_config.push((from, peers.join("\n") + "\n"));
         }
 
-        let class = Class::with_cluster(cluster);
-        class.assignment("hw1", &[]);
+        let class = Class::with_hw1_on(cluster);
         let token = class.student.token("plain");
         Self { class, links, runtime: Runtime::new().expect("a runtime"), token }
     }

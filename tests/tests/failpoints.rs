@@ -3,12 +3,10 @@
 //!
 //! Students submit throughout, and every acknowledged submission must end up stored exactly once.
 
-use lectern_client::{Client, ClientOptions, v1};
 use lectern_raft::Failpoint;
 use lectern_tests::cluster::{STEADY_LEADER, TIMEOUT, make_file};
 use lectern_tests::load::Load;
 use lectern_tests::{Class, wait};
-use tokio::runtime::Runtime;
 
 /// The failpoints that leaders and followers reach in normal operation. Each failpoint is paired with the number of
 /// times that a node must reach it before crashing.
@@ -45,7 +43,6 @@ const FILE_BYTES: usize = 12 << 20;
 struct Fixture {
     class: Class,
     load: Load,
-    runtime: Runtime,
 }
 
 impl Fixture {
@@ -64,20 +61,13 @@ impl Fixture {
             class.cluster.await_caught_up();
         }
         let load = Load::start(&class, "hw1", WRITERS);
-        Self { class, load, runtime: Runtime::new().expect("a runtime") }
+        Self { class, load }
     }
 
     /// Returns the leader, followed by the two followers.
     fn roles(&mut self) -> [u32; 3] {
         let leader = self.class.cluster.await_leader();
         [leader, leader % 3 + 1, (leader + 1) % 3 + 1]
-    }
-
-    /// Returns the status that a node reports about itself, or `None` if it doesn't answer.
-    fn status(&self, node: u32) -> Option<v1::NodeStatus> {
-        let address = self.class.cluster.address(node);
-        let client = Client::connect(ClientOptions::new([address.clone()])).expect("an address");
-        self.runtime.block_on(client.status_of(&address)).ok()?.self_
     }
 
     /// Makes `node` crash when it reaches `failpoint` for the `times`-th time.
@@ -109,11 +99,11 @@ impl Fixture {
     /// Kills a node and waits until the leader has compacted entries that the node lacks. The node will then need a
     /// snapshot.
     fn kill_until_snapshot_needed(&mut self, node: u32) {
-        let last_index = self.status(node).expect("it runs").last_index;
+        let last_index = self.class.cluster.node_status(node).expect("it runs").last_index;
         self.class.cluster.kill(node);
         let [leader, ..] = self.roles();
         wait::until("the leader to compact its log", TIMEOUT, || {
-            (self.status(leader)?.first_index > last_index + 1).then_some(())
+            (self.class.cluster.node_status(leader)?.first_index > last_index + 1).then_some(())
         });
     }
 
@@ -195,7 +185,14 @@ fn crash_during_snapshot_loses_no_data() {
             // When a leader loses leadership, it discards any snapshot that it is sending. To trigger this, transfer
             // leadership while the snapshot is being sent.
             wait::until("a part of the snapshot", TIMEOUT, || {
-                fixture.status(behind)?.snapshots.iter().any(|snapshot| snapshot.bytes_done > 1 << 20).then_some(())
+                fixture
+                    .class
+                    .cluster
+                    .node_status(behind)?
+                    .snapshots
+                    .iter()
+                    .any(|snapshot| snapshot.bytes_done > 1 << 20)
+                    .then_some(())
             });
             let third = 6 - leader - behind;
             wait::until_true("leadership to be handed over", || {

@@ -12,9 +12,7 @@ use lectern_tests::{Class, Cluster, Person, wait};
 
 /// Starts three nodes with long election timeouts, so that the leader doesn't change by accident.
 fn class_with_steady_leader() -> Class {
-    let class = Class::with_config(3, STEADY_LEADER);
-    class.assignment("hw1", &[]);
-    class
+    Class::with_hw1_on(Cluster::bootstrap(3).with_config(STEADY_LEADER))
 }
 
 fn submit_request(text: &str) -> v1::SubmitRequest {
@@ -124,8 +122,7 @@ fn lagging_node_catches_up_from_snapshot() {
     let endpoints = class.cluster.endpoints();
     save_drafts(&client(&class.student, &endpoints), 100, ENTRIES);
     assert!(max_commit_index(&class) >= before + ENTRIES);
-    class.cluster.start_node(behind);
-    class.cluster.await_caught_up();
+    class.cluster.restart_and_catch_up(behind);
     let installed = class.cluster.metric_sum(behind, "lectern_snapshots_installed_total");
     assert!(installed > 0, "the log was compacted, so a snapshot was needed:\n{}", class.cluster.log(behind));
     // Check that the node really has the state: it must serve a read while only one other node is running.
@@ -307,8 +304,7 @@ fn node_with_skewed_clock_never_leads() {
     // Restart the leader with its clock an hour ahead.
     let skewed = class.cluster.kill_leader();
     class.cluster.node_env.push((skewed, "LECTERN_FAULT_CLOCK_OFFSET_MS".into(), HOUR_MS.to_string()));
-    class.cluster.start_node(skewed);
-    class.cluster.await_caught_up();
+    class.cluster.restart_and_catch_up(skewed);
     let submitted = class.student.submit_text("cs101/hw1", "on time").json();
     assert_eq!(submitted["submission"]["late"], false, "{submitted}");
     // Transferring leadership to the skewed node is refused because of its clock. Every node must still recognize the
@@ -449,9 +445,7 @@ fn leader_steps_down_after_clock_jump() {
     class.cluster.await_leader();
     let again = class.student.submit_text("cs101/hw1", "on time").json();
     assert_eq!(again["submission"]["late"], false, "{again}");
-    class.cluster.start_node(other);
-    class.cluster.await_caught_up();
-    class.cluster.assert_none_stopped();
+    class.cluster.restart_and_catch_up(other);
 }
 
 /// Formats a time since the Unix epoch as RFC 3339, as the programs print it.

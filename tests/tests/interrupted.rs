@@ -57,8 +57,7 @@ fn assert_damage_is_reported(cluster: &mut Cluster, node: u32, file: &PathBuf, a
         assert!(message.contains(problem) && message.contains(advice), "{message}");
     }
     fs::write(file, &original).expect("the file is writable");
-    cluster.start_node(node);
-    cluster.await_caught_up();
+    cluster.restart_and_catch_up(node);
 }
 
 #[test]

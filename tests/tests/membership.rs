@@ -8,9 +8,7 @@ const WRITERS: usize = 3;
 
 /// Starts a class with one assignment on a cluster that reacts quickly to membership changes.
 fn class(nodes: u32) -> Class {
-    let class = Class::with_config(nodes, QUICK_MEMBERSHIP);
-    class.assignment("hw1", &[]);
-    class
+    Class::with_hw1_on(Cluster::bootstrap(nodes).with_config(QUICK_MEMBERSHIP))
 }
 
 fn await_health(cluster: &Cluster, node: u32) {
@@ -107,11 +105,8 @@ fn removed_and_wiped_nodes_are_refused() {
     let added = class.cluster.add_node();
     class.cluster.remove_node(added);
     class.cluster.start_node(added);
-    let await_stop = |class: &mut Class, node: u32| {
-        class.cluster.await_exit(node);
-        class.cluster.log(node)
-    };
-    let log = await_stop(&mut class, added);
+    class.cluster.await_exit(added);
+    let log = class.cluster.log(added);
     for expected in ["removed from the cluster", "keep its data with `lectern-server set-aside`"] {
         assert!(log.contains(expected), "`{expected}` is missing:\n{log}");
     }
@@ -214,8 +209,7 @@ fn newly_elected_leader_can_transfer_leadership() {
         // Request the transfer immediately, without retries.
         let moved = cluster.run_as_operator(&["transfer-leader", &third.to_string(), "--yes"]).json();
         assert_eq!(moved["done"], true, "{moved}");
-        cluster.start_node(killed);
-        cluster.await_caught_up();
+        cluster.restart_and_catch_up(killed);
     }
     cluster.assert_none_stopped();
 }

@@ -14,8 +14,7 @@ fn submit(class: &Class) {
 /// Returns a class in which `nodes` are stopped, and have disks from before all submissions. Also returns the number
 /// of submissions.
 fn roll_back(nodes: &[u32]) -> (Class, usize) {
-    let mut class = Class::with_config(3, QUICK_MEMBERSHIP);
-    class.assignment("hw1", &[]);
+    let mut class = Class::with_hw1_on(Cluster::bootstrap(3).with_config(QUICK_MEMBERSHIP));
     class.cluster.await_caught_up();
     for node in nodes {
         class.cluster.kill(*node);

@@ -7,8 +7,7 @@ use lectern_tests::{Class, Cluster};
 fn class_that_panics_at(text: &str) -> Class {
     let mut cluster = Cluster::bootstrap(1);
     cluster.node_env.push((1, "LECTERN_FAULT_PANIC_AT".into(), text.into()));
-    let class = Class::with_cluster(cluster);
-    class.assignment("hw1", &[]);
+    let class = Class::with_hw1_on(cluster);
     class.student.submit_text("cs101/hw1", "work").ok();
     class
 }

@@ -158,8 +158,7 @@ fn duplicate_node_process_is_refused() {
     class.cluster.kill(3);
     let data = class.cluster.path("copy");
     copy(&class.cluster.data_dir(3), &data);
-    class.cluster.start_node(3);
-    class.cluster.await_caught_up();
+    class.cluster.restart_and_catch_up(3);
     let mut twin = class.cluster.start_outsider(77, &data);
     let ended = wait::until("the copy to stop", TIMEOUT, || twin.0.try_wait().expect("the process can be polled"));
     let output = class.cluster.log(77);

@@ -58,8 +58,7 @@ fn mastery_level_is_determined_by_practice_answers() {
     assert_eq!((&topic["students"], &topic["struggling"], &topic["secure"]), (&json!(2), &json!(1), &json!(1)));
     assert_eq!(class.instructor.run(&["mastery", "show", "cs101", "bob"]).json()["topics"][0]["level"], "beginning");
     bob.run(&["practice", "next", "cs101", "--topic", "trees"]).refused(1, "NOTHING_TO_PRACTISE");
-    class.cluster.start_node(killed);
-    class.cluster.await_caught_up();
+    class.cluster.restart_and_catch_up(killed);
 }
 
 #[test]

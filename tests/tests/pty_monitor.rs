@@ -71,8 +71,7 @@ fn history_outlasts_the_restart_of_all_nodes() {
         });
     };
 
-    let leader = cluster.await_leader();
-    let follower = leader % 3 + 1;
+    let follower = cluster.await_follower();
     cluster.terminate(follower);
     cluster.start_node(follower);
     let stop = [format!("Node {follower} was stopped."), format!("Node {follower} is back after")];
@@ -136,8 +135,7 @@ fn finds_cluster_that_starts_later() {
 fn frozen_node_does_not_block_updates() {
     let mut cluster = Cluster::start();
     let mut terminal = start_monitor(&cluster);
-    let leader = cluster.await_leader();
-    let follower = if leader == 1 { 2 } else { 1 };
+    let follower = cluster.await_follower();
     // After SIGSTOP, the node still accepts connections but never responds.
     cluster.signal(follower, "STOP");
     terminal.wait_for(&format!("Node {follower} stopped answering."));

@@ -43,8 +43,7 @@ fn write_draft_during_failover(class: &mut Class, student: &mut Terminal) {
     let killed = class.cluster.kill_leader();
     student.type_text("has its conserved quantity.");
     student.wait_for_all(&["Every symmetry has its conserved quantity.", "✓ saved on the server"]);
-    class.cluster.start_node(killed);
-    class.cluster.await_caught_up();
+    class.cluster.restart_and_catch_up(killed);
     student.keys("esc");
     student.keys("esc");
     student.wait_for("What to do");
@@ -60,8 +59,7 @@ fn upload_during_failover(class: &mut Class, student: &mut Terminal, instructor:
     student.wait_for("Uploading");
     let killed = class.cluster.kill_leader();
     student.wait_for("Submitted cs101/hw1");
-    class.cluster.start_node(killed);
-    class.cluster.await_caught_up();
+    class.cluster.restart_and_catch_up(killed);
     // The instructor's screen updates without a key press.
     instructor.wait_for("1 to grade");
 }

@@ -12,8 +12,7 @@ use tokio::runtime::Runtime;
 #[test]
 #[ignore = "slow"]
 fn recovers_cluster_from_one_survivor() {
-    let mut class = Class::with_config(3, QUICK_MEMBERSHIP);
-    class.assignment("hw1", &[]);
+    let mut class = Class::with_hw1_on(Cluster::bootstrap(3).with_config(QUICK_MEMBERSHIP));
     class.student.submit_text("cs101/hw1", "before the fire").ok();
     class.cluster.await_caught_up();
     class.cluster.kill_all();

@@ -118,8 +118,7 @@ fn index_catches_up_after_snapshot() {
     let mut class = Class::with_config(3, "[limits]\nlog_keep_entries = 20\n");
     let notes = write_notes(&class);
     class.instructor.run(&["material", "add", "cs101", &notes, "--title", "Notes"]).ok();
-    let leader = class.cluster.await_leader();
-    let follower = if leader == 3 { 2 } else { 3 };
+    let follower = class.cluster.await_follower();
     let via_node = class.student.via(&class.cluster.endpoint(follower));
     await_hits(&via_node, "pivot", &["Notes"]);
     class.cluster.terminate(follower);
@@ -205,8 +204,7 @@ fn search_uses_another_node_when_node_has_no_index() {
     let index = class.cluster.data_dir(2).join("search");
     fs::remove_dir_all(&index).expect("the index directory exists");
     fs::write(&index, "a file where a directory should be").expect("the index file is writable");
-    class.cluster.start_node(2);
-    class.cluster.await_caught_up();
+    class.cluster.restart_and_catch_up(2);
     let via_node = class.student.via(&class.cluster.endpoint(2));
     via_node.run(&["thread", "ask", "cs101", "--title", "Here", "--body", "Does it write?"]).ok();
     await_hits(&via_node, "pivot", &["Notes"]);

@@ -37,8 +37,7 @@ fn secrets_never_appear_in_logs_or_output() {
     let mut cluster = Cluster::bootstrap_with_tls(3);
     cluster.extra_config = QUICK_MEMBERSHIP.into();
     cluster.node_env = (1..=4).map(|node| (node, "LECTERN_LOG".into(), "trace".into())).collect();
-    let mut class = Class::with_cluster(cluster);
-    class.assignment("hw1", &[]);
+    let mut class = Class::with_hw1_on(cluster);
     let mut secrets: Vec<(String, String)> = vec![("the password".into(), PASSWORD.into())];
     let mut add = |description: &str, secret: String| secrets.push((description.to_owned(), secret));
     add("the founding code", class.cluster.admin_code());

@@ -129,9 +129,7 @@ fn pending_sign_ins_survive_leader_failure() {
         person.run(&["course", "show", "cs101"]).ok();
     }
 
-    class.cluster.start_node(killed);
-    class.cluster.await_caught_up();
-    class.cluster.assert_none_stopped();
+    class.cluster.restart_and_catch_up(killed);
     class.cluster.terminate(killed);
     let data = class.cluster.data_dir(killed).display().to_string();
     let replicated = server(&["inspect", "--data", &data, "--log", "--limit", "0"]).ok().stdout;

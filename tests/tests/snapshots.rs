@@ -3,11 +3,10 @@
 use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 
-use lectern_client::{Client, ClientOptions, v1};
+use lectern_client::v1;
 use lectern_tests::cluster::{STEADY_LEADER, TIMEOUT};
 use lectern_tests::disk::SmallDisk;
 use lectern_tests::{Class, Cluster, wait};
-use tokio::runtime::Runtime;
 
 const MIB: usize = 1 << 20;
 /// The size of the file submitted while all nodes are running.
@@ -26,7 +25,6 @@ const STAGED: &str = "staged a snapshot";
 struct Fixture {
     class: Class,
     behind: u32,
-    runtime: Runtime,
 }
 
 impl Fixture {
@@ -34,15 +32,13 @@ impl Fixture {
     /// the two running nodes have `new.bin`. The running nodes have trimmed the log entries that the follower needs.
     fn new() -> Self {
         let config = format!("[limits]\nlog_keep_mib = 24\nsnapshot_mib_per_second = 6\n{STEADY_LEADER}");
-        let mut class = Class::with_config(3, &config);
-        class.assignment("hw1", &[]);
+        let mut class = Class::with_hw1_on(Cluster::bootstrap(3).with_config(&config));
         class.submit_random_file("old.bin", OLD_BYTES, 1);
         class.cluster.await_caught_up();
-        let leader = class.cluster.await_leader();
-        let behind = if leader == 3 { 2 } else { 3 };
+        let behind = class.cluster.await_follower();
         class.cluster.terminate(behind);
         class.submit_random_file("new.bin", NEW_BYTES, 2);
-        Self { class, behind, runtime: Runtime::new().expect("a runtime") }
+        Self { class, behind }
     }
 
     /// Creates a fixture, starts the lagging node, and calls `fault` once that node has received `bytes` of the
@@ -63,18 +59,11 @@ impl Fixture {
             .expect("a snapshot transfer is interrupted in time")
     }
 
-    /// Returns the status that a node reports for itself, or `None` if it doesn't respond.
-    fn status(&self, node: u32) -> Option<v1::NodeStatus> {
-        let address = self.class.cluster.address(node);
-        let client = Client::connect(ClientOptions::new([address.clone()])).expect("an address");
-        self.runtime.block_on(client.status_of(&address)).ok()?.self_
-    }
-
     /// Waits until the lagging node has received at least `bytes` of a snapshot. Returns `None` if the transfer
     /// finished before it could be observed.
     fn await_received(&self, bytes: u64) -> Option<v1::SnapshotTransfer> {
         wait::until("a part of the snapshot", TIMEOUT, || {
-            let snapshots = self.status(self.behind).unwrap_or_default().snapshots;
+            let snapshots = self.class.cluster.node_status(self.behind).unwrap_or_default().snapshots;
             let part = snapshots.into_iter().find(|transfer| !transfer.sending && transfer.bytes_done >= bytes);
             part.map(Some).or_else(|| self.class.cluster.log(self.behind).contains(STAGED).then_some(None))
         })
@@ -162,7 +151,7 @@ fn snapshot_waits_for_free_disk_space() {
     fixture.class.cluster.await_log(fixture.behind, "MiB free, but the rest of the snapshot needs");
     wait::until_true("the partial snapshot to be removed", || !data.join("staging/partial").exists());
     fixture.class.cluster.assert_none_stopped();
-    assert!(fixture.status(fixture.behind).is_some(), "the node keeps running");
+    assert!(fixture.class.cluster.node_status(fixture.behind).is_some(), "the node keeps running");
     disk.resize(512);
     fixture.assert_caught_up();
 }

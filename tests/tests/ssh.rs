@@ -32,8 +32,7 @@ impl Gate {
     /// Registers the gate with the cluster, without installing it on the machine.
     fn registered(cluster: impl FnOnce() -> Cluster) -> Option<Self> {
         let machine = Machine::start()?;
-        let class = Class::with_cluster(cluster());
-        class.assignment("hw1", &[]);
+        let class = Class::with_hw1_on(cluster());
         let secret = add_gate(&class);
         Some(Self { class, machine, secret })
     }

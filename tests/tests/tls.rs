@@ -44,8 +44,7 @@ fn issue_operator_cert(authority: &Authority, name: &str, term: ValidityPeriod) 
 /// Students can submit through any node, and `connect` remembers the cluster's fingerprint for later commands.
 #[test]
 fn tls_cluster_serves_clients() {
-    let class = Class::with_cluster(Cluster::bootstrap_with_tls(3));
-    class.assignment("hw1", &[]);
+    let class = Class::with_hw1_on(Cluster::bootstrap_with_tls(3));
     // Submit through each node. The two followers forward the call to the leader.
     for node in 1..=3 {
         let through = class.student.via(&class.cluster.endpoint(node));
@@ -245,8 +244,7 @@ fn expired_or_mismatched_certificate_prevents_startup() {
 #[test]
 #[ignore = "slow"]
 fn tls_and_plaintext_nodes_refuse_each_other() {
-    let mut class = Class::with_cluster(Cluster::bootstrap_with_tls(3));
-    class.assignment("hw1", &[]);
+    let mut class = Class::with_hw1_on(Cluster::bootstrap_with_tls(3));
     class.cluster.kill(3);
     let config = read_text(&class.cluster.path("node3.toml"));
     let clear = config.split("[tls]").next().expect("the beginning");
@@ -303,8 +301,7 @@ fn await_reloads(cluster: &Cluster, times: usize) {
 #[test]
 #[ignore = "slow"]
 fn rotates_certificates_and_ca_under_load() {
-    let mut class = Class::with_cluster(Cluster::bootstrap_with_tls(3));
-    class.assignment("hw1", &[]);
+    let mut class = Class::with_hw1_on(Cluster::bootstrap_with_tls(3));
     let (stop, written) = (Arc::new(AtomicBool::new(false)), Arc::new(AtomicU64::new(0)));
     let writer = spawn_writer(&class, &stop, &written);
     let await_more_writes = |what: &str| {
@@ -390,8 +387,7 @@ fn warns_when_certificate_expires_soon() {
 #[test]
 #[ignore = "slow"]
 fn leader_steps_down_when_certificate_expires() {
-    let mut class = Class::with_cluster(Cluster::bootstrap_with_tls(3));
-    class.assignment("hw1", &[]);
+    let mut class = Class::with_hw1_on(Cluster::bootstrap_with_tls(3));
     let leader = class.cluster.await_leader();
     let authority = Authority::open(&class.cluster.certs_dir()).expect("the authority opens");
     authority.issue_node(leader.into(), &[], ValidityPeriod::seconds(-100, 15), true).expect("the folder is writable");
@@ -412,8 +408,7 @@ fn capture_peer_traffic(mut cluster: Cluster, text: &str) -> Vec<u8> {
         }
     }
     cluster.extra_config.push_str("[peers]\n");
-    let mut class = Class::with_cluster(cluster);
-    class.assignment("hw1", &[]);
+    let mut class = Class::with_hw1_on(cluster);
     class.student.submit_text("cs101/hw1", text).ok();
     class.cluster.await_caught_up();
     proxies.iter().flat_map(Proxy::recorded).collect()

@@ -12,6 +12,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::atomic::{AtomicU32, Ordering};
 
+use lectern_client::{Client, ClientOptions, v1};
 use lectern_demo::{Network, Server};
 use serde_json::Value;
 
@@ -314,6 +315,14 @@ impl Cluster {
         })
     }
 
+    /// Returns the status that a node reports about itself, or `None` if it doesn't answer.
+    pub fn node_status(&self, node: u32) -> Option<v1::NodeStatus> {
+        let address = self.address(node);
+        let runtime = tokio::runtime::Runtime::new().expect("a runtime");
+        let client = Client::connect(ClientOptions::new([address.clone()])).expect("an address");
+        runtime.block_on(client.status_of(&address)).ok()?.self_
+    }
+
     /// Waits until a majority reports the same running leader, and returns the leader's node number. A killed leader is
     /// ignored, even if the other nodes still report it as their leader for a moment.
     pub fn await_leader(&mut self) -> u32 {
@@ -324,6 +333,12 @@ impl Cluster {
             let leader = u32::try_from(status["leader"].as_u64()?).ok()?;
             self.nodes[leader as usize - 1].is_some().then_some(leader)
         })
+    }
+
+    /// Waits for a leader, and returns one of the other nodes.
+    pub fn await_follower(&mut self) -> u32 {
+        let leader = self.await_leader();
+        self.remaining_nodes().find(|node| *node != leader).expect("the cluster has several nodes")
     }
 
     /// Waits until every running node has applied all entries that were committed at the time of the call.

@@ -15,8 +15,7 @@ fn submit(student: &Person, file: &str) -> Value {
 
 /// Starts a class with the assignment `hw1`, and waits until the leader has set the receipt signing key.
 fn class(nodes: u32) -> Class {
-    let class = Class::with_cluster(Cluster::bootstrap(nodes).with_slow_uploads());
-    class.assignment("hw1", &[]);
+    let class = Class::with_hw1_on(Cluster::bootstrap(nodes).with_slow_uploads());
     wait::until_true("a key for receipts", || {
         let keys = class.student.run(&["receipt", "keys"]).json();
         keys["keys"].as_array().is_some_and(|keys| !keys.is_empty())
