@@ -41,10 +41,15 @@ pub fn client(person: &Person, endpoints: &str) -> Client {
     Client::connect(options).expect("the addresses are valid")
 }
 
+/// Returns a request that submits a text to `cs101/hw1`.
+pub fn submit_request(text: &str) -> v1::SubmitRequest {
+    v1::SubmitRequest { course: "cs101".into(), assignment: "hw1".into(), text: text.into(), ..Default::default() }
+}
+
 impl Load {
-    /// Enrolls new students in `cs101` and has them submit texts to `assignment` in a loop. `writers` is the number of
+    /// Enrolls new students in `cs101` and has them submit texts to `hw1` in a loop. `writers` is the number of
     /// students. Retries of a call reuse its idempotency key.
-    pub fn start(class: &Class, assignment: &str, writers: usize) -> Self {
+    pub fn start(class: &Class, writers: usize) -> Self {
         let endpoints = class.cluster.endpoints();
         let runtime = Runtime::new().expect("a runtime");
         let (stop, acknowledged) = (Arc::new(AtomicBool::new(false)), Arc::new(AtomicUsize::new(0)));
@@ -53,7 +58,6 @@ impl Load {
         let writers = clients.iter().enumerate().map(|(number, client)| {
             let writer = Writer {
                 client: client.clone(),
-                assignment: assignment.to_owned(),
                 number,
                 stop: Arc::clone(&stop),
                 acknowledged: Arc::clone(&acknowledged),
@@ -78,13 +82,13 @@ impl Load {
     /// Panics unless each acknowledged text is stored exactly once, and each text with an unknown outcome is stored at
     /// most once.
     #[track_caller]
-    pub fn finish(self, assignment: &str) -> usize {
+    pub fn finish(self) -> usize {
         self.await_more();
         self.stop.store(true, Ordering::Relaxed);
         let mut count = 0;
         for (client, writer) in self.clients.iter().zip(self.writers) {
             let outcomes = self.runtime.block_on(writer).expect("no writer panics");
-            let stored = self.runtime.block_on(list_submissions(client, assignment));
+            let stored = self.runtime.block_on(list_submissions(client));
             for (id, text) in &outcomes.acknowledged {
                 let found: Vec<_> = stored.iter().filter(|(_, other)| *other == text).collect();
                 assert_eq!(found, [(id, text)], "an acknowledged text is stored once, under its id");
@@ -125,7 +129,6 @@ pub fn save_drafts(client: &Client, concurrency: u64, count: u64) {
 /// A student who submits texts in a loop until `stop` is set.
 struct Writer {
     client: Client,
-    assignment: String,
     number: usize,
     stop: Arc<AtomicBool>,
     acknowledged: Arc<AtomicUsize>,
@@ -140,13 +143,7 @@ impl Writer {
                 break;
             }
             let text = format!("writer {}, round {round}", self.number);
-            let request = v1::SubmitRequest {
-                course: "cs101".into(),
-                assignment: self.assignment.clone(),
-                text: text.clone(),
-                ..Default::default()
-            };
-            match self.client.call(request).await {
+            match self.client.call(submit_request(&text)).await {
                 Ok(response) => {
                     let id = response.submission.expect("the response includes the submission").submission_id;
                     outcomes.acknowledged.insert(id, text);
@@ -160,14 +157,14 @@ impl Writer {
     }
 }
 
-/// Returns the texts that the client's student has submitted, by submission id.
-pub(crate) async fn list_submissions(client: &Client, assignment: &str) -> BTreeMap<String, String> {
+/// Returns the texts that the client's student has submitted to `hw1`, by submission id.
+pub(crate) async fn list_submissions(client: &Client) -> BTreeMap<String, String> {
     let mut stored = BTreeMap::new();
     let mut page_token = String::new();
     loop {
         let request = v1::ListAttemptsRequest {
             course: "cs101".into(),
-            assignment: assignment.into(),
+            assignment: "hw1".into(),
             page_size: 500,
             page_token,
             ..Default::default()

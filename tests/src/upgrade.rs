@@ -15,7 +15,7 @@ use tokio::runtime::Runtime;
 use tokio::task::JoinHandle;
 
 use crate::cluster::{PASSWORD, TIMEOUT};
-use crate::load::list_submissions;
+use crate::load::{list_submissions, submit_request};
 use crate::program::bin;
 use crate::{Cluster, wait};
 
@@ -91,7 +91,7 @@ pub fn upgrade(nodes: u32, old: &Path) -> UpgradeReport {
 
     let Drill { mut cluster, writers, status, pauses } = drill;
     let tally = writers.finish(&runtime);
-    let stored = runtime.block_on(list_submissions(&student, "hw1"));
+    let stored = runtime.block_on(list_submissions(&student));
     let mut by_text: BTreeMap<&str, usize> = BTreeMap::new();
     for text in stored.values() {
         *by_text.entry(text).or_default() += 1;
@@ -238,13 +238,7 @@ async fn write(client: Client, writer: usize, stop: Arc<AtomicBool>, tally: Arc<
         tokio::time::sleep(PACE).await;
         round += 1;
         let text = format!("writer {writer}, round {round}");
-        let request = v1::SubmitRequest {
-            course: "cs101".into(),
-            assignment: "hw1".into(),
-            text: text.clone(),
-            ..Default::default()
-        };
-        let response = client.call(request).await.unwrap_or_else(|error| panic!("{text}: {error}"));
+        let response = client.call(submit_request(&text)).await.unwrap_or_else(|error| panic!("{text}: {error}"));
         let mut tally = tally.lock().unwrap_or_else(PoisonError::into_inner);
         tally.acknowledged.insert(response.submission.expect("submitted").submission_id, text);
         tally.times.push(Instant::now());

@@ -249,10 +249,9 @@ fn queued_checks_survive_leader_crash() {
     for (username, student, first) in [("ada", &fixture.class.student, 0), ("bob", &bob, 500)] {
         let client = load::client(student, &endpoints);
         for attempt in 1..=ATTEMPTS_PER_STUDENT {
-            let (course, assignment, text) = ("cs101".into(), "hw1".into(), (first + attempt).to_string());
+            let text = (first + attempt).to_string();
             expected.insert((username.to_owned(), u64::from(attempt)), text.clone());
-            let request = v1::SubmitRequest { course, assignment, text, ..Default::default() };
-            runtime.block_on(client.call(request)).expect("the submission is acknowledged");
+            runtime.block_on(client.call(load::submit_request(&text))).expect("the submission is acknowledged");
         }
     }
     let leader = fixture.class.cluster.await_leader();

@@ -4,7 +4,7 @@
 use lectern_client::{Client, new_key, v1};
 use lectern_rpc::v1::submission_service_client::SubmissionServiceClient;
 use lectern_tests::cluster::TIMEOUT;
-use lectern_tests::load::client;
+use lectern_tests::load::{client, submit_request};
 use lectern_tests::program::server;
 use lectern_tests::proxy::Proxy;
 use lectern_tests::{Class, Cluster, wait};
@@ -70,7 +70,7 @@ impl Campus {
 
     /// Submits with one plain gRPC call, which nothing repeats.
     fn submit_once(&self, node: u32, key: &str) -> Result<(), Status> {
-        let mut request = Request::new(essay());
+        let mut request = Request::new(submit_request("done"));
         let headers = [("authorization", format!("Bearer {}", self.token)), ("idempotency-key", key.to_owned())];
         for (name, value) in headers {
             request.metadata_mut().insert(name, value.parse().expect("ASCII"));
@@ -101,10 +101,6 @@ impl Campus {
     }
 }
 
-fn essay() -> v1::SubmitRequest {
-    v1::SubmitRequest { course: "cs101".into(), assignment: "hw1".into(), text: "done".into(), ..Default::default() }
-}
-
 fn assert_failover_is_hidden(silence: Silence) {
     let mut campus = Campus::start();
 
@@ -129,7 +125,7 @@ fn assert_failover_is_hidden(silence: Silence) {
     let leader = campus.class.cluster.await_leader();
     let (app, _events) = campus.app_on(leader);
     campus.silence(leader, silence);
-    campus.runtime.block_on(app.call(essay())).expect("the other nodes have a quorum");
+    campus.runtime.block_on(app.call(submit_request("done"))).expect("the other nodes have a quorum");
     campus.heal(leader);
 
     assert_eq!(campus.attempts(), rounds + 1, "the old leader's copy has no effect");

@@ -60,7 +60,7 @@ impl Fixture {
             class.cluster.restart(node);
             class.cluster.await_caught_up();
         }
-        let load = Load::start(&class, "hw1", WRITERS);
+        let load = Load::start(&class, WRITERS);
         Self { class, load }
     }
 
@@ -110,7 +110,7 @@ impl Fixture {
     /// Checks that no node has stopped and that every acknowledged submission is stored exactly once.
     fn finish(mut self) {
         self.class.cluster.assert_none_stopped();
-        assert!(self.load.finish("hw1") > 0);
+        assert!(self.load.finish() > 0);
     }
 }
 

@@ -6,17 +6,13 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use lectern_client::{Link, new_key, v1};
 use lectern_tests::cluster::{STEADY_LEADER, TIMEOUT, make_file};
-use lectern_tests::load::{client, save_drafts};
+use lectern_tests::load::{client, save_drafts, submit_request};
 use lectern_tests::proxy::Proxy;
 use lectern_tests::{Class, Cluster, Person, wait};
 
 /// Starts three nodes with long election timeouts, so that the leader doesn't change by accident.
 fn class_with_steady_leader() -> Class {
     Class::with_hw1_on(Cluster::bootstrap(3).with_config(STEADY_LEADER))
-}
-
-fn submit_request(text: &str) -> v1::SubmitRequest {
-    v1::SubmitRequest { course: "cs101".into(), assignment: "hw1".into(), text: text.into(), ..Default::default() }
 }
 
 #[test]

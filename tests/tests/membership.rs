@@ -26,7 +26,7 @@ fn kill_and_await_demotion(cluster: &mut Cluster, node: u32, voters: &[u32]) {
 #[ignore = "slow"]
 fn resizing_cluster_under_load_loses_no_writes() {
     let mut class = class(1);
-    let load = Load::start(&class, "hw1", WRITERS);
+    let load = Load::start(&class, WRITERS);
     // Voters are added in pairs, so the second node only gets a vote once a third node has joined.
     class.cluster.add_node();
     class.cluster.add_node();
@@ -45,7 +45,7 @@ fn resizing_cluster_under_load_loses_no_writes() {
     let remaining: Vec<u32> = (2..=5).filter(|node| *node != demoted).collect();
     class.cluster.await_voters(&remaining);
     class.cluster.assert_none_stopped();
-    let acknowledged = load.finish("hw1");
+    let acknowledged = load.finish();
     assert!(acknowledged > 100, "too few writes were acknowledged: {acknowledged}");
 }
 
@@ -53,7 +53,7 @@ fn resizing_cluster_under_load_loses_no_writes() {
 #[ignore = "slow"]
 fn replacing_all_nodes_loses_no_writes() {
     let mut class = class(3);
-    let load = Load::start(&class, "hw1", WRITERS);
+    let load = Load::start(&class, WRITERS);
     // Give the student's program no endpoints, so that it must find the cluster through the addresses that it saved
     // earlier.
     let student = class.student.via("");
@@ -69,14 +69,14 @@ fn replacing_all_nodes_loses_no_writes() {
     class.cluster.await_voters(&[4, 5, 6]);
     class.cluster.await_caught_up();
     class.cluster.assert_none_stopped();
-    load.finish("hw1");
+    load.finish();
 }
 
 #[test]
 #[ignore = "slow"]
 fn node_removal_completes_after_leader_crash() {
     let mut class = class(3);
-    let load = Load::start(&class, "hw1", WRITERS);
+    let load = Load::start(&class, WRITERS);
     let spare = class.cluster.add_node();
     let leader = class.cluster.await_leader();
     let leaving = (1..=3).find(|node| *node != leader).expect("three nodes");
@@ -95,7 +95,7 @@ fn node_removal_completes_after_leader_crash() {
     let voters: Vec<u32> = (1..=3).filter(|node| *node != leaving).chain([spare]).collect();
     class.cluster.await_voters(&voters);
     class.cluster.assert_none_stopped();
-    load.finish("hw1");
+    load.finish();
 }
 
 #[test]

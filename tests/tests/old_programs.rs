@@ -4,7 +4,7 @@ use lectern_client::outbox::Outbox;
 use lectern_client::{Client, ClientError, ClientOptions, Code, Dirs, NewSubmission, Reason, v1};
 use lectern_proto::FORMAT;
 use lectern_tests::Class;
-use lectern_tests::load::client;
+use lectern_tests::load::{client, submit_request};
 use tokio::runtime::Runtime;
 
 use crate::writes::{create_runner, set_checker};
@@ -45,9 +45,7 @@ fn runner_of_another_format_gets_no_work() {
     let runner = connect(&account);
 
     runtime.block_on(set_checker(&connect(&class.instructor)));
-    let (course, assignment, text) = ("cs101".into(), "hw1".into(), "42".into());
-    let submit = v1::SubmitRequest { course, assignment, text, ..Default::default() };
-    runtime.block_on(connect(&class.student).call(submit)).expect("submitted");
+    runtime.block_on(connect(&class.student).call(submit_request("42"))).expect("submitted");
 
     let lease = |process: &str, format| {
         let request = v1::LeaseChecksRequest { process: process.into(), most: 8, format, ..Default::default() };

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use lectern_client::{Client, v1};
-use lectern_tests::load::{client, save_drafts};
+use lectern_tests::load::{client, save_drafts, submit_request};
 use lectern_tests::{Class, Person};
 use tokio::runtime::Runtime;
 
@@ -119,9 +119,7 @@ fn queued_checks_survive_leader_crash() {
     runtime.block_on(async {
         set_checker(&instructor).await;
         for number in 0..CHECKS {
-            let (course, assignment, text) = ("cs101".into(), "hw1".into(), number.to_string());
-            let submit = v1::SubmitRequest { course, assignment, text, ..v1::SubmitRequest::default() };
-            student.call(submit).await.expect("submitted");
+            student.call(submit_request(&number.to_string())).await.expect("submitted");
         }
     });
     let initial_leases = runtime.block_on(lease_checks(&runner_one, "one"));
