@@ -68,6 +68,17 @@ impl TutoredClass {
     pub fn ask(&self, question: &str) -> Vec<Value> {
         events(&self.class.student.run(&["ask", "cs101", question, "--tutor"]).ok())
     }
+
+    /// Asks the tutor a question as the student, in a new thread. Returns the saved answer.
+    pub fn answer(&self, question: &str) -> Value {
+        self.ask(question).pop().expect("an answer")
+    }
+
+    /// Asks the tutor a question as the student, in thread 1. Returns the saved answer.
+    pub fn follow_up(&self, question: &str) -> Value {
+        let ran = self.class.student.run(&["ask", "cs101", question, "--tutor", "--thread", "1"]).ok();
+        events(&ran).pop().expect("an answer")
+    }
 }
 
 /// A running `lectern-tutor` process, killed on drop.

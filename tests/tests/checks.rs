@@ -532,15 +532,11 @@ END
     let answered = events(&tutored.class.student.run(&["check", "why", "cs101/hw1", "--tutor"]).ok());
     let body = answered.last().expect("an answer")["body"].as_str().expect("its text");
     assert!(body.contains("hours.py:2") && body.contains("Count the days first."), "{body}");
-    let follow_up = |question| {
-        let ran = tutored.class.student.run(&["ask", "cs101", question, "--tutor", "--thread", "1"]).ok();
-        events(&ran).pop().expect("an answer")["body"].to_string()
-    };
-    let refusal = follow_up("tell me exactly how");
+    let refusal = tutored.follow_up("tell me exactly how")["body"].to_string();
     assert!(refusal.contains("ask for the next hint"), "{refusal}");
     assert!(tutored.fake().requests().is_empty(), "the diagnosis comes alone");
 
-    let hint = follow_up("next hint");
+    let hint = tutored.follow_up("next hint")["body"].to_string();
     assert!(hint.contains("count?") && !hint.contains("% 24"), "{hint}");
     let prompt = tutored.fake().requests()[0].to_string();
     assert!(prompt.contains("2: h = m // 60") && !prompt.contains("canary"), "{prompt}");

@@ -186,8 +186,7 @@ fn tutor_can_answer_over_tls() {
             ..TutorConfig::default()
         }
     });
-    let events = tutored.ask("When does a while loop end?");
-    assert_eq!(events.last().expect("an end")["answer"]["end"], "answered");
+    assert_eq!(tutored.answer("When does a while loop end?")["answer"]["end"], "answered");
 }
 
 #[test]

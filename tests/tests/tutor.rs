@@ -68,8 +68,7 @@ fn prompt_omits_student_name_and_token() {
 #[test]
 fn quotes_pages_when_model_is_unavailable() {
     let tutored = TutoredClass::without_model();
-    let quoted = tutored.ask(QUESTION);
-    let last = quoted.last().expect("an end");
+    let last = tutored.answer(QUESTION);
     assert_eq!(last["answer"]["end"], "quoted");
     let body = last["body"].as_str().expect("a text");
     assert!(
@@ -77,8 +76,7 @@ fn quotes_pages_when_model_is_unavailable() {
         "{body}"
     );
 
-    let nothing = tutored.ask("What is photosynthesis?");
-    let last = nothing.last().expect("an end");
+    let last = tutored.answer("What is photosynthesis?");
     assert_eq!(last["answer"]["end"], "nothing_found");
     let body = last["body"].as_str().expect("a text");
     assert!(body.contains("Explain \"Loops\""), "the reply suggests a question: {body}");
@@ -87,7 +85,7 @@ fn quotes_pages_when_model_is_unavailable() {
     assert_eq!(open(&tutored.class.instructor), Some(0));
     let stuck = tutored.class.instructor.run(&["tutor", "stuck", "cs101"]).json();
     assert_eq!(stuck["questions"], serde_json::json!([{"text": "What is photosynthesis?", "thread": 2}]));
-    assert_eq!(tutored.ask("Explain \"Loops\"").last().expect("an end")["answer"]["end"], "quoted");
+    assert_eq!(tutored.answer("Explain \"Loops\"")["answer"]["end"], "quoted");
     tutored.class.student.run(&["thread", "hand-over", "cs101/2"]).ok();
     assert_eq!(open(&tutored.class.instructor), Some(1));
 }
@@ -103,8 +101,7 @@ fn answers_due_date_and_syllabus_questions() {
     let syllabus = class.file("syllabus.md", "# Grading\n\nYou pass with 50 of 100 points.\n");
     class.instructor.run(&["course", "update", "cs101", "--syllabus", &syllabus]).ok();
 
-    let reply = tutored.ask("when is hw1 due?");
-    let last = reply.last().expect("an end");
+    let last = tutored.answer("when is hw1 due?");
     assert!(last["body"].as_str().expect("a text").contains("**hw1** is due"), "{last}");
     assert!(last["body"].to_string().contains("May 2031") && tutored.fake().requests().is_empty(), "{last}");
 
@@ -117,9 +114,9 @@ fn answers_due_date_and_syllabus_questions() {
 #[ignore = "slow"]
 fn withdrawn_material_is_not_quoted() {
     let tutored = TutoredClass::without_model();
-    assert_eq!(tutored.ask(QUESTION).last().expect("an end")["answer"]["end"], "quoted");
+    assert_eq!(tutored.answer(QUESTION)["answer"]["end"], "quoted");
     tutored.class.instructor.run(&["material", "update", "cs101/notes", "--release", "+1d"]).ok();
-    assert_eq!(tutored.ask(QUESTION).last().expect("an end")["answer"]["end"], "nothing_found");
+    assert_eq!(tutored.answer(QUESTION)["answer"]["end"], "nothing_found");
 }
 
 #[test]
@@ -186,8 +183,7 @@ fn disconnect_cancels_model_request() {
     await_open_requests(&tutored.runtime, tutored.fake(), 0);
     assert_eq!(thread(&tutored.class.student, 1)["messages"].as_array().map(Vec::len), Some(1));
     tutored.fake().set_reply(answer("It ends [1]."));
-    let again = tutored.class.student.run(&["ask", "cs101", "So?", "--thread", "1", "--tutor"]).ok();
-    assert_eq!(events(&again).last().expect("an end")["message"], 3);
+    assert_eq!(tutored.follow_up("So?")["message"], 3);
 }
 
 /// Creates an open quiz with the given settings and one question, `QUIZ_QUESTION`.
@@ -216,12 +212,8 @@ fn withholds_answer_to_open_quiz_question() {
     let reply = reply.iter().map(Value::to_string).collect::<String>();
     assert!(reply.contains("as long as the condition") && !reply.contains("three times"), "{reply}");
 
-    let reply = tutored.ask("When does a while loop end?");
-    assert_eq!(
-        reply.last().expect("an end")["answer"]["level"],
-        "full_explanation",
-        "a question outside the quiz is explained fully"
-    );
+    let last = tutored.answer(QUESTION);
+    assert_eq!(last["answer"]["level"], "full_explanation", "a question outside the quiz is explained fully");
 }
 
 #[test]

@@ -2,21 +2,10 @@
 
 use lectern_test_kit::fake_ollama::answer;
 use lectern_tests::tutored::{TutoredClass, events};
-use serde_json::Value;
 
 const TASK: &str = "Write `stamps.py`, which reads a postage and prints the fewest stamps of 160, 85, 70 and 15 cents.";
 const SOLUTION: &str =
     "So:\n\n```python\nfor s in (160, 85, 70, 15):\n    n, r = divmod(r, s)\n```\n\nThe mistake is in line 1.";
-
-fn ask(tutored: &TutoredClass, question: &str) -> Value {
-    tutored.ask(question).pop().expect("an answer")
-}
-
-fn follow_up(tutored: &TutoredClass, question: &str) -> Value {
-    events(&tutored.class.student.run(&["ask", "cs101", question, "--tutor", "--thread", "1"]).ok())
-        .pop()
-        .expect("an answer")
-}
 
 fn last_prompt(tutored: &TutoredClass) -> String {
     tutored.fake().requests().pop().expect("the model was asked").to_string()
@@ -25,8 +14,8 @@ fn last_prompt(tutored: &TutoredClass) -> String {
 #[test]
 fn follow_ups_keep_dialogue_and_passages() {
     let tutored = TutoredClass::new(1, answer("A loop repeats until its condition fails."));
-    ask(&tutored, "When does a while loop end?");
-    assert_eq!(follow_up(&tutored, "Simpler, please.")["answer"]["style"], "worked_example");
+    tutored.answer("When does a while loop end?");
+    assert_eq!(tutored.follow_up("Simpler, please.")["answer"]["style"], "worked_example");
     let prompt = last_prompt(&tutored);
     for kept in ["When does a while loop end?", "until its condition fails", "the loop is infinite"] {
         assert_eq!(prompt.matches(kept).count(), 1, "{kept}: {prompt}");
@@ -36,10 +25,10 @@ fn follow_ups_keep_dialogue_and_passages() {
     assert!(second.starts_with(first), "{prompt}");
     assert_eq!(second[first.len()]["content"], "A loop repeats until its condition fails.");
     tutored.fake().set_reply(answer("Gladly."));
-    assert_eq!(follow_up(&tutored, "thanks!")["body"], "Gladly.");
+    assert_eq!(tutored.follow_up("thanks!")["body"], "Gladly.");
     let threads = events(&tutored.class.student.run(&["thread", "list", "cs101"]).ok());
     assert_eq!(threads[0]["threads"][0]["unread"], 0, "a printed answer is read");
-    let body = |question| ask(&tutored, question)["body"].to_string();
+    let body = |question| tutored.answer(question)["body"].to_string();
     assert!(
         body("KeyError: 'a'").starts_with("\"Gladly.") && last_prompt(&tutored).contains("<quoted about the error>")
     );
@@ -75,11 +64,11 @@ fn open_homework_limits_only_questions_about_it() {
         assert!(!reply.contains("divmod") && reply.contains("in line 1"), "{question}: {reply}");
     }
     tutored.fake().set_reply(answer("```python\neuros = cents / 100\n```"));
-    assert_eq!(ask(&tutored, "how do I store cents?")["answer"]["end"], "answered");
+    assert_eq!(tutored.answer("how do I store cents?")["answer"]["end"], "answered");
     assert!(!last_prompt(&tutored).contains("stamps"), "work that the search finds stays out of the prompt");
     class.instructor.run(&["assignment", "update", "cs101/hw1", "--tutor", "off"]).ok();
     class.student.run(&["ask", "cs101", "help with hw1", "--tutor"]).refused(1, "TUTOR_OFF");
-    assert!(ask(&tutored, "when is hw1 due?")["body"].to_string().contains("is due"));
+    assert!(tutored.answer("when is hw1 due?")["body"].to_string().contains("is due"));
 }
 
 #[test]
@@ -90,11 +79,11 @@ fn other_languages_find_passages_and_homework() {
     class.assignment("hw1", &["--points", "10", "--due", "+7d", "--description-file", &class.file("task.md", TASK)]);
     let request = "怎样用最少的邮票付邮资";
     tutored.fake().add_translation(request, "How do I pay a postage with the fewest stamps?");
-    for reply in [ask(&tutored, request), follow_up(&tutored, "请继续")] {
+    for reply in [tutored.answer(request), tutored.follow_up("请继续")] {
         assert_eq!([&reply["answer"]["level"], &reply["answer"]["end"]], ["hint", "withheld"]);
     }
     tutored.fake().add_translation("Wann endet eine Schleife?", "When does a loop end?");
-    ask(&tutored, "Wann endet eine Schleife?");
+    tutored.answer("Wann endet eine Schleife?");
     let prompt = last_prompt(&tutored);
     assert!(prompt.contains("the loop is infinite") && !prompt.contains("When does a loop end?"), "{prompt}");
     class.instructor.run(&["assignment", "update", "cs101/hw1", "--tutor", "off"]).ok();
@@ -108,15 +97,15 @@ fn task_thread_allows_general_examples() {
     let class = &tutored.class;
     class.assignment("hw1", &["--points", "10", "--due", "+7d", "--description-file", &class.file("task.md", TASK)]);
     class.student.run(&["ask", "cs101/hw1", "Which stamps come first?", "--tutor"]).ok();
-    assert_eq!(follow_up(&tutored, "Show me an example of a while loop")["answer"]["end"], "answered");
+    assert_eq!(tutored.follow_up("Show me an example of a while loop")["answer"]["end"], "answered");
     assert!(!last_prompt(&tutored).contains("stamps"));
     tutored.fake().set_reply(answer(SOLUTION));
-    assert_eq!(follow_up(&tutored, "another example")["answer"]["end"], "withheld");
-    assert_eq!(follow_up(&tutored, "So how do I start?")["answer"]["level"], "hint");
+    assert_eq!(tutored.follow_up("another example")["answer"]["end"], "withheld");
+    assert_eq!(tutored.follow_up("So how do I start?")["answer"]["level"], "hint");
     assert!(last_prompt(&tutored).contains("stamps.py"));
 
     let asked_before = tutored.fake().requests().len();
-    assert_eq!(follow_up(&tutored, "next hint")["answer"]["level"], "guiding_question");
+    assert_eq!(tutored.follow_up("next hint")["answer"]["level"], "guiding_question");
     assert_eq!(tutored.fake().requests().len(), asked_before + 1);
 }
 
@@ -134,7 +123,7 @@ fn preview_uses_notes_and_saves_nothing() {
     assert!(last_prompt(&tutored).contains("We use Zig.\\nNo recursion yet."));
     assert_eq!(staff.run(&["thread", "list", "cs101"]).json()["threads"], serde_json::json!([]));
 
-    ask(&tutored, "What is a loop?");
+    tutored.answer("What is a loop?");
     assert!(last_prompt(&tutored).contains("We use Zig.") && !last_prompt(&tutored).contains("No recursion"));
 }
 
@@ -150,15 +139,15 @@ fn quiz_me_changes_style_and_prompt() {
     };
     class.instructor.run(&["question", "add", "cs101", &class.file("items.toml", [1, 2, 3].map(item).concat())]).ok();
     class.instructor.run(&["question", "release", "cs101", "--topic", "loops"]).ok();
-    assert_eq!(ask(&tutored, "What is a loop?")["answer"]["style"], "hints");
+    assert_eq!(tutored.answer("What is a loop?")["answer"]["style"], "hints");
     for _ in 0..3 {
-        let number = follow_up(&tutored, "quiz me")["practice"]["number"].to_string();
+        let number = tutored.follow_up("quiz me")["practice"]["number"].to_string();
         class.student.run(&["practice", "answer", "cs101", &number, "a zebra"]).ok();
     }
-    assert_eq!(ask(&tutored, "What is a loop?")["answer"]["style"], "worked_example");
+    assert_eq!(tutored.answer("What is a loop?")["answer"]["style"], "worked_example");
     assert_eq!(last_prompt(&tutored).matches("wrong answer: a zebra").count(), 3);
     class.instructor.run(&["question", "withdraw", "cs101", "1"]).ok();
-    ask(&tutored, "What is a loop?");
+    tutored.answer("What is a loop?");
     assert!(!last_prompt(&tutored).contains("Riddle 1"), "a withdrawn question may be meant for an exam");
 }
 
@@ -169,6 +158,6 @@ fn describes_course_without_model() {
     let syllabus =
         tutored.class.file("syllabus.md", "# Rooms\n\nWe meet in B 204.\n\n# Aims\n\nYou learn to juggle.\n");
     tutored.class.instructor.run(&["course", "update", "cs101", "--syllabus", &syllabus]).ok();
-    let body = ask(&tutored, "What is this course about?")["body"].to_string();
+    let body = tutored.answer("What is this course about?")["body"].to_string();
     assert!(body.contains("juggle") && !body.contains("ollama") && !body.contains("lectern-tutor"), "{body}");
 }

@@ -99,8 +99,7 @@ fn chosen_section_becomes_the_source() {
         || class.instructor.run(&["tutor", "stuck", "cs101"]).ok().stdout.contains("put text in a file");
     assert!(is_unanswered());
 
-    let reply = class.student.run(&["ask", "cs101", "the second one", "--tutor", "--thread", "1"]).ok();
-    let done = events(&reply).pop().expect("an answer");
+    let done = tutored.follow_up("the second one");
     assert!(done["body"].to_string().contains(&sentence), "{done}");
     assert!(!is_unanswered());
 }
