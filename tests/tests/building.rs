@@ -1,7 +1,5 @@
 //! Tests how the scripts choose a RocksDB, and how they show a build's progress.
 
-use std::fs;
-use std::path::Path;
 use std::process::{Command, Stdio};
 
 use lectern_tests::RunResult;
@@ -17,12 +15,14 @@ const SETUP: &str = r#"
     compile_bundled() { mkdir -p build/librocksdb-sys/1/out; touch build/librocksdb-sys/1/out/librocksdb.a; }
 "#;
 
-fn bash(folder: &Path, commands: &str) -> RunResult {
+/// Runs the commands in an empty folder.
+fn bash(commands: &str) -> RunResult {
+    let folder = tempfile::tempdir().expect("a temporary folder");
     let mut bash = Command::new("bash");
     bash.arg("-c")
         .arg(format!("{SETUP}{commands}"))
         .arg(concat!(env!("CARGO_MANIFEST_DIR"), "/../scripts/lib/common.sh"));
-    bash.current_dir(folder).stdin(Stdio::null()).env("LECTERN_INSTALL", "no");
+    bash.current_dir(folder.path()).stdin(Stdio::null()).env("LECTERN_INSTALL", "no");
     bash.env_remove("ROCKSDB_COMPILE").env_remove("ROCKSDB_LIB_DIR").env_remove("BUILD_PROFILE");
     RunResult::new(commands.into(), bash.output().expect("bash starts")).ok()
 }
@@ -44,10 +44,9 @@ fn system_rocksdb_is_chosen_only_if_it_fits() {
         ("choose_rocksdb; BUILD_PROFILE=dist", "bundled", ""),
         ("compile_bundled", "bundled", ""),
     ] {
-        let folder = tempfile::tempdir().expect("a temporary folder");
         let commands = format!("{situation}\nchoose_rocksdb; links_system_rocksdb && echo system || echo bundled");
 
-        let ran = bash(folder.path(), &commands);
+        let ran = bash(&commands);
 
         assert!(ran.stdout.trim() == library && ran.stderr.contains(reason), "{ran:?}");
     }
@@ -73,10 +72,9 @@ const FAKE_ROCKSDB: &str = r#"
 #[test]
 fn profiles_share_only_equal_builds_of_rocksdb() {
     for (second_build, compilations) in [("11.8 tune 2 -O2", 1), ("11.8 debug 2 -O1", 2), ("11.9 tune 2 -O2", 2)] {
-        let folder = tempfile::tempdir().expect("a temporary folder");
         let commands = format!("{FAKE_ROCKSDB}compile_rocksdb 11.8 dist 1 -O2; compile_rocksdb {second_build}");
 
-        let ran = bash(folder.path(), &commands);
+        let ran = bash(&commands);
 
         assert_eq!(ran.stdout.lines().count(), compilations, "{ran:?}");
     }
@@ -105,9 +103,7 @@ fn optional_packages_are_offered_together() {
         ("VERSION=0 LECTERN_INSTALL=no", &[]),
         ("apt-get() { false; }", &[]),
     ] {
-        let folder = tempfile::tempdir().expect("a temporary folder");
-
-        let ran = bash(folder.path(), &format!("{FAKE_APT}{situation}\nwant_package bubblewrap it; prepare_build"));
+        let ran = bash(&format!("{FAKE_APT}{situation}\nwant_package bubblewrap it; prepare_build"));
 
         assert_eq!(installed(&ran), expected, "{ran:?}");
     }
@@ -128,9 +124,7 @@ fn only_a_new_demo_offers_bubblewrap() {
         ("export LECTERN_BWRAP=/nowhere; mkdir -p demo/accounts", &[]),
         ("export LECTERN_BWRAP=/bin/sh", &[]),
     ] {
-        let folder = tempfile::tempdir().expect("a temporary folder");
-
-        let ran = bash(folder.path(), &format!("{FAKE_APT}{situation}{start_demo}"));
+        let ran = bash(&format!("{FAKE_APT}{situation}{start_demo}"));
 
         assert_eq!(installed(&ran), expected, "{ran:?}");
         assert!(ran.stderr.contains("the build failed"), "{ran:?}");
@@ -146,12 +140,11 @@ fn estimate_counts_only_a_smaller_earlier_build() {
         ("lectern-server lectern-extract", "ALL_PROGRAMS_COST", "0"),
         ("lectern-server lectern-extract build/lectern-tests/1/out/end_to_end-1", "TESTS_COST", "0"),
     ] {
-        let folder = tempfile::tempdir().expect("a temporary folder");
         let commands = format!(
             "mkdir -p build/lectern-tests/1/out; touch {files}; chmod +x {files}; echo $(head_start ${total}) {built}"
         );
 
-        let output = bash(folder.path(), &commands).stdout;
+        let output = bash(&commands).stdout;
 
         let (counted, expected) = output.trim().split_once(' ').expect("two numbers");
         assert_eq!(counted, expected, "{files}");
@@ -173,10 +166,8 @@ fn log_gets_plain_progress_and_all_errors() {
         lines.push(message.to_string());
     }
     lines.push("error[E0425]: cannot find value `x`\n --> src/lib.rs:1:1\n".into());
-    let folder = tempfile::tempdir().expect("a temporary folder");
-    fs::write(folder.path().join("output"), lines.join("\n")).expect("the folder is writable");
 
-    let log = bash(folder.path(), "choose_rocksdb; show_progress 100 <output").stderr;
+    let log = bash(&format!("choose_rocksdb; show_progress 100 <<'END'\n{}END", lines.join("\n"))).stderr;
 
     assert_eq!(log.lines().filter(|line| line.starts_with("Building: ")).count(), 10, "{log}");
     assert!(log.contains("Building: 50%, about ") && !log.contains(['\r', '\x1b']), "{log}");

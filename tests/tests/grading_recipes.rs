@@ -9,26 +9,17 @@ const PAGE: &str = concat!(
     include_str!("../../docs/teaching/late-work.md")
 );
 
-/// Returns the example commands under `heading` in the grading guides, each split into arguments.
-fn commands(heading: &str) -> Vec<Vec<String>> {
+/// Returns the example commands under `heading` in the grading guides.
+fn commands(heading: &str) -> Vec<&'static str> {
     let section = PAGE.split_once(&format!("# {heading}\n")).expect("the page has the heading").1;
     let section = section.split("\n##").next().unwrap();
-    let lines = section.split("```").skip(1).step_by(2).flat_map(str::lines).filter(|line| !line.is_empty());
-    let split = |line: &str| {
-        // After splitting at quotation marks, the parts at odd indexes are the quoted arguments.
-        let parts = line.split('"').enumerate();
-        let words =
-            parts.flat_map(|(at, part)| if at % 2 == 1 { vec![part] } else { part.split_whitespace().collect() });
-        words.map(String::from).collect()
-    };
-    lines.map(split).collect()
+    section.split("```").skip(1).step_by(2).flat_map(str::lines).filter(|line| !line.is_empty()).collect()
 }
 
 /// Runs the example commands under `heading` in the grading guides, and returns the output of the last one.
 fn run(class: &Class, heading: &str) -> Value {
-    let run =
-        |command: &Vec<String>| class.instructor.run(&command.iter().map(String::as_str).collect::<Vec<_>>()).json();
-    commands(heading).iter().map(run).collect::<Vec<_>>().pop().expect("the section has a command")
+    let mut outputs: Vec<Value> = commands(heading).iter().map(|line| class.instructor.run_line(line).json()).collect();
+    outputs.pop().expect("the section has a command")
 }
 
 /// Creates the example course of the grading guides, with posted grades for Ada.

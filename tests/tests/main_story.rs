@@ -31,8 +31,8 @@ fn course_workflow_survives_node_crashes() {
     make_file(&big, 20 * MIB, 7);
     assert_eq!(cluster.status()["nodes"].as_array().map(Vec::len), Some(3));
     let submit = ["submit", "cs101/hw1", big.to_str().expect("UTF-8"), "--draft", "--comment", "as discussed"];
-    let (upload, first) = cluster
-        .kill_leader_during(|| student.start(&submit), |upload| !upload.is_running() || is_half_uploaded(&student));
+    let is_midway = || is_partly_uploaded(&student, "cs101/hw1", 20 * MIB);
+    let (upload, first) = cluster.kill_leader_during(|| student.start(&submit), |it| !it.is_running() || is_midway());
     let receipt = upload.finish().json();
     assert_eq!(receipt["submission"]["attempt"], 1);
     assert_eq!(receipt["submission"]["late"], false);
@@ -127,10 +127,10 @@ fn publish_a_real_pdf(instructor: &Person, student: &Person) -> Option<(PathBuf,
 }
 
 /// Returns true if the cluster has stored some, but not all, chunks of the student's pending upload.
-fn is_half_uploaded(student: &Person) -> bool {
-    let attempts = student.run(&["submission", "list", "cs101/hw1"]).json();
+pub fn is_partly_uploaded(student: &Person, assignment: &str, bytes: usize) -> bool {
+    let attempts = student.run(&["submission", "list", assignment]).json();
     let missing = attempts["pledges"][0]["missing_chunks"].as_u64().unwrap_or(0);
-    let total = (20 * MIB).div_ceil(lectern_proto::CHUNK_BYTES) as u64;
+    let total = bytes.div_ceil(lectern_proto::CHUNK_BYTES) as u64;
     (1..total).contains(&missing)
 }
 

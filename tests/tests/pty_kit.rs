@@ -66,8 +66,7 @@ fn paste_triggers_no_shortcuts() {
     terminal.keys("w");
     terminal.paste("; and q\nthen !");
     terminal.wait_for("written: [jjq!; and q then !]");
-    terminal.keys("esc q");
-    assert_eq!(terminal.exit(), Exit::code(0));
+    terminal.quit_with("esc q");
 }
 
 #[test]

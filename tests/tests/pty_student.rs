@@ -147,8 +147,7 @@ fn home_screen_and_drafts_work_offline() {
         0o600,
         "only the owner can read the file"
     );
-    terminal.keys("q");
-    assert_eq!(terminal.exit(), Exit::code(0));
+    terminal.quit_with("q");
     class.cluster.kill(1);
     let mut terminal = launch.start();
     terminal.wait_for_all(&[READY, "As of"]);
@@ -173,8 +172,7 @@ fn local_draft_is_replaced_by_a_newer_draft_on_the_server() {
     terminal.type_text("Half of it.");
     terminal.keys("esc esc");
     terminal.wait_for("What to do");
-    terminal.keys("q");
-    assert_eq!(terminal.exit(), Exit::code(0));
+    terminal.quit_with("q");
     let whole = class.file("whole.md", "All of it.");
     class.student.run(&["draft", "save", "cs101/hw1", &whole]).ok();
     let mut terminal = start(&launch(&class));

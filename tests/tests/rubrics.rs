@@ -4,7 +4,7 @@
 use lectern_tests::Class;
 use serde_json::Value;
 
-const RUBRIC: &str = r#"
+pub const RUBRIC: &str = r#"
 [[criterion]]
 title = "Right"
 points = "6"

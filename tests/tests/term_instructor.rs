@@ -16,6 +16,8 @@ use lectern_tests::tutored::{TutorConfig, TutoredClass};
 use lectern_tests::{Class, Cluster, Person, wait};
 use serde_json::{Value, json};
 
+use crate::rubrics::RUBRIC;
+
 #[test]
 #[ignore = "slow"]
 fn instructor_runs_full_term() {
@@ -124,20 +126,6 @@ fn enroll_students(class: &mut Class) -> [Person; 3] {
     assert_eq!(via_restarted.run_line("join-code list cs101").column("join_codes", "uses"), ["1"]);
     [class.student.clone(), bob.with_program("lectern-student"), carl]
 }
-
-/// The rubric of homework 1.
-const RUBRIC: &str = r#"
-[[criterion]]
-title = "Right"
-points = "6"
-level = [{ title = "Always", points = "6" }, { title = "Mostly", points = "4" }]
-
-[[criterion]]
-title = "Style"
-points = "4"
-scoring = "deduct"
-level = [{ title = "Names", points = "1" }, { title = "Twice", points = "2" }]
-"#;
 
 /// Questions in GIFT format, as exported by Moodle.
 const QUESTIONS: &str = "$CATEGORY: course/Loops

@@ -14,6 +14,8 @@ use lectern_tests::cluster::{Cluster, make_file};
 use lectern_tests::{Class, Person};
 use serde_json::{Value, json};
 
+use crate::main_story::is_partly_uploaded;
+
 const MIB: usize = 1024 * 1024;
 /// An address where nothing listens, used to simulate being offline.
 const UNREACHABLE_ADDRESS: &str = "127.0.0.1:9";
@@ -131,7 +133,7 @@ fn submit_working_folder(class: &mut Class, grace: &Person) {
     make_file(&inside.folder().join("measurements.bin"), 12 * MIB, 7);
     let (submitting, killed_node) = class.cluster.kill_leader_during(
         || inside.start_line("submit --receipt ../clock.receipt"),
-        |submitting| !submitting.is_running() || is_partly_uploaded(grace),
+        |submitting| !submitting.is_running() || is_partly_uploaded(grace, "cs101/clock", 12 * MIB),
     );
     let done = submitting.finish().json();
     assert_eq!((&done["submission"]["attempt"], &done["submission"]["late"]), (&json!(1), &json!(false)));
@@ -146,14 +148,6 @@ fn submit_working_folder(class: &mut Class, grace: &Person) {
     let receipt = grace.folder().join("clock.receipt").display().to_string();
     let verified = class.instructor.via(&via_restarted).run(&["receipt", "verify", &receipt]).json();
     assert_eq!(verified["compared"], true, "{verified}");
-}
-
-/// Returns true if the cluster knows about Grace's submission and has stored only some of the submission's chunks.
-fn is_partly_uploaded(grace: &Person) -> bool {
-    let attempts = grace.run_line("submission list cs101/clock").json();
-    let missing = attempts["pledges"][0]["missing_chunks"].as_u64().unwrap_or(0);
-    let chunks = (12 * MIB / lectern_proto::CHUNK_BYTES) as u64;
-    (1..chunks).contains(&missing)
 }
 
 /// Step 4: Grace submits while offline, so the work goes to her outbox. The leader is killed while the outbox is sent.

@@ -13,6 +13,8 @@
 //! The input lines alternate between the `dev` set and the `test` set. The `dev` set was used to develop the search.
 //! The last line of the output is JSON.
 
+#![allow(clippy::print_stdout, reason = "the program prints its results")]
+
 use std::error::Error;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -113,7 +115,7 @@ impl Tally {
 fn main() -> ExitCode {
     match measure(&Args::parse()) {
         Ok(result) => {
-            print_line(&result.to_string());
+            println!("{result}");
             ExitCode::SUCCESS
         }
         Err(error) => {
@@ -121,11 +123,6 @@ fn main() -> ExitCode {
             ExitCode::FAILURE
         }
     }
-}
-
-#[allow(clippy::print_stdout, reason = "the program prints its results")]
-fn print_line(line: &str) {
-    println!("{line}");
 }
 
 fn measure(args: &Args) -> Outcome<Value> {
@@ -167,7 +164,7 @@ fn measure(args: &Args) -> Outcome<Value> {
                 times.push(answer.latency);
                 if args.show {
                     let mark = if is_right { "right" } else { "WRONG" };
-                    print_line(&format!("## {mark}: {}\n\n{}\n", question.text, answer.body));
+                    println!("## {mark}: {}\n\n{}\n", question.text, answer.body);
                 }
             }
         }

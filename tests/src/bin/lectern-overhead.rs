@@ -42,10 +42,11 @@ struct Args {
     queries: PathBuf,
 }
 
+#[allow(clippy::print_stdout, reason = "the program prints its results")]
 fn main() -> ExitCode {
     match measure(&Args::parse()) {
         Ok(result) => {
-            print_result(&result);
+            println!("{result}");
             ExitCode::SUCCESS
         }
         Err(error) => {
@@ -53,11 +54,6 @@ fn main() -> ExitCode {
             ExitCode::FAILURE
         }
     }
-}
-
-#[allow(clippy::print_stdout, reason = "the program prints its results")]
-fn print_result(result: &Value) {
-    println!("{result}");
 }
 
 fn measure(args: &Args) -> Outcome<Value> {
