@@ -474,15 +474,3 @@ fn student_cannot_obtain_a_classmates_chunk_by_knowing_its_digest() {
         assert!(refused.is_refused_for(Reason::ChunksMissing), "{refused:?}");
     });
 }
-
-#[test]
-#[ignore = "slow"]
-fn every_node_serves_raft_metrics() {
-    let class = Class::with_nodes(3);
-    for node in 1..=3 {
-        let text = class.cluster.metrics(node);
-        for name in ["lectern_raft_term", "lectern_raft_commit_index", "lectern_raft_applied_index"] {
-            assert!(text.contains(name), "node {node} has no {name}:\n{text}");
-        }
-    }
-}

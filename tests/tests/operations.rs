@@ -50,8 +50,11 @@ fn documented_metrics_exist_at_startup() {
     });
     let documented = documented_metrics();
     assert!(documented.len() > 40, "{documented:?}");
-    let missing: Vec<_> = documented.iter().filter(|name| !metrics.contains(&format!("# TYPE {name} "))).collect();
-    assert!(missing.is_empty(), "{missing:?} are not in {metrics}");
+    for node in 1..=3 {
+        let served = cluster.metrics(node);
+        let missing: Vec<_> = documented.iter().filter(|name| !served.contains(&format!("# TYPE {name} "))).collect();
+        assert!(missing.is_empty(), "node {node} lacks {missing:?}: {served}");
+    }
     let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("after 1970").as_secs_f64();
     assert!((metric_value(&metrics, "lectern_cluster_time_seconds") - now).abs() < 600.0);
     let zero = "lectern_refused_connections_total{listener=\"peers\",reason=\"unproven\"} 0";
