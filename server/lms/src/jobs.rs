@@ -11,7 +11,7 @@ use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{AssignmentRecord, ScheduleRecord, ScheduledRelease};
 use lectern_proto::v1::EventKind;
 
-use crate::access::context::{Audience, Tx};
+use crate::access::prelude::*;
 use crate::records::{assignment, upload};
 use crate::requests::admin::{auth, time_correction};
 use crate::requests::coursework::{submissions, uploads};
@@ -22,7 +22,6 @@ use crate::rules::rubrics::rescoring;
 use crate::rules::schedule::{self, LOW_PRIORITY};
 use crate::rules::{deadline_sweep, stored_files};
 use crate::store::decode;
-use crate::store::prelude::*;
 
 /// The maximum number of entries and chunks handled by one `Advance`. With this limit, applying an `Advance` only takes
 /// milliseconds, however large the backlog is.

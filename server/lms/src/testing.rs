@@ -11,13 +11,13 @@ use lectern_proto::{COMMAND_VERSION, FORMAT};
 use prost::Message;
 
 use crate::access::actor::Actor;
-use crate::access::context::{Event, View};
+use crate::access::context::Event;
+use crate::access::prelude::*;
 use crate::store::keys::Parts as _;
 use crate::store::memory::MemoryStore;
 use crate::store::overlay::{Change, Overlay};
-use crate::store::prelude::*;
 use crate::store::tables::{Key, Keyed};
-use crate::store::{encode, limits, lookup, phrases, refusal};
+use crate::store::{encode, phrases, refusal};
 
 /// An in-memory state machine with a clock and a log index that tests control.
 #[derive(Clone)]

@@ -8,7 +8,6 @@ use lectern_proto::v1::{AccountRights, CourseState, EnrollmentState, EnrollmentT
 use crate::access::delegation::Delegation;
 use crate::access::enrollment;
 use crate::access::gate::Guest;
-use crate::store::lookup;
 use crate::store::prelude::*;
 use crate::store::refusal::{Failure, Reason};
 

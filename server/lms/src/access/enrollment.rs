@@ -5,12 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use lectern_proto::internal::v1::{CourseRecord, EnrollmentRecord, Words};
 use lectern_proto::v1::{self, EnrollmentState, EnrollmentType};
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::store::phrases::names;
-use crate::store::prelude::*;
 use crate::store::refusal::Failure;
-use crate::store::{limits, lookup};
 
 /// Returns true if this is an active or invited student. Students who have never signed in are included, because they
 /// may submit on paper.

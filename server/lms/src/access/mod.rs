@@ -9,3 +9,10 @@ pub(crate) mod gate;
 pub mod read_recorder;
 pub mod sections;
 pub mod watch;
+
+/// The store's prelude, and the types that handlers and queries are written with.
+pub(crate) mod prelude {
+    pub(crate) use super::actor::{CourseAccess, Role};
+    pub(crate) use super::context::{Audience, Tx, View};
+    pub(crate) use crate::store::prelude::*;
+}

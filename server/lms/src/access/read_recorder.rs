@@ -3,9 +3,7 @@
 use std::cell::RefCell;
 use std::collections::BTreeSet;
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
-use crate::store::prelude::*;
+use crate::access::prelude::*;
 
 /// Collects the reads of student work made by one query.
 #[derive(Debug, Default)]

@@ -2,10 +2,10 @@
 
 use lectern_proto::v1::{CourseState, EnrollmentType, EventKind};
 
-use crate::access::context::{Audience, Event};
+use crate::access::context::Event;
+use crate::access::prelude::*;
 use crate::access::{cases, enrollment, sections};
 use crate::store::StoreError;
-use crate::store::prelude::*;
 
 /// A group of watchers. Topics rule out most events without reading the state, and [`may_see`] decides on the others.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

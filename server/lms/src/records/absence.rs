@@ -7,7 +7,6 @@ use lectern_proto::internal::v1::{AbsenceRecord, AssignmentRecord, EnrollmentRec
 
 use crate::access::enrollment;
 use crate::records::{account, dates};
-use crate::store::lookup;
 use crate::store::prelude::*;
 
 /// The number of absences that an enrolment keeps. Older ones are merged.

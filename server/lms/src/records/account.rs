@@ -7,7 +7,6 @@ use crate::access::enrollment;
 use crate::store::phrases::names;
 use crate::store::prelude::*;
 use crate::store::tables::{Key, Keyed};
-use crate::store::{limits, lookup, validate};
 
 /// Looks up an account by username or id. Refuses if it doesn't exist.
 pub(crate) fn existing(store: &dyn Store, name_or_id: &str) -> Result<UserRecord> {

@@ -3,12 +3,10 @@
 //! Retakes, resubmissions and automatic extensions are charged first, because they are refused if their allowance is empty. The
 //! remaining units pay for late work, in the order of submission.
 
-use crate::access::actor::CourseAccess;
+use crate::access::prelude::*;
 use crate::records::gradebook_rows::{Cell, Row};
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::{anonymous, assignment, audience, dates, group};
-use crate::store::limits;
-use crate::store::prelude::*;
 use lectern_grading::late_rule::{self, LATE_DAYS};
 use lectern_proto::internal::v1::{AssignmentRecord, StudentAllowancesRecord};
 use lectern_proto::v1::{AllowanceBalance, GradingPolicy};

@@ -5,11 +5,9 @@ use std::sync::Arc;
 use lectern_proto::internal::v1::{AssignmentRecord, EnrollmentRecord};
 use lectern_proto::v1::SubmissionType;
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::{assignment_counts, audience, dates};
-use crate::store::prelude::*;
-use crate::store::{limits, lookup, paging};
+use crate::store::paging;
 
 /// The maximum number of assignments per course that lists and totals include.
 pub(crate) const MAX_ASSIGNMENTS: usize = 1_000;

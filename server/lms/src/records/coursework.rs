@@ -6,12 +6,11 @@
 use lectern_proto::internal::v1::{AssignmentRecord, SkillRecord};
 use lectern_proto::v1;
 
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::checks::shown::{self, Reader};
 use crate::records::checks::{check, checker, has_ended, of_attempt, total};
 use crate::records::quizzes::quiz;
 use crate::records::{anonymous, assignment, earn_back, grade, submission};
-use crate::store::prelude::*;
 
 /// One assignment result weighs as much as this many answers to questions. A mastery level is reported once a
 /// student's results and answers together have this weight, or a round of practice has ended.

@@ -20,7 +20,7 @@ use crate::store::phrases::{Value, because};
 use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
 use crate::store::tables::Table;
-use crate::store::{Order, Store, StoreExt, StoreResult, decode, limits, lookup, tables};
+use crate::store::{Order, Store, StoreExt, StoreResult, decode, tables};
 
 pub use lectern_proto::outage::OUTAGE_CREDIT_MS;
 

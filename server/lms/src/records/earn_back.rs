@@ -7,8 +7,8 @@ use lectern_grading::earn_back;
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord, ResubmissionRecord, SubmissionRecord};
 use lectern_proto::v1::{CheckScores, CourseState, EarnBackObstacle, EarnBackRule};
 
-use crate::access::context::View;
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::allowances::Book;
 use crate::records::assignment::points_possible;
 use crate::records::checks::checker;
@@ -18,10 +18,9 @@ use crate::records::{
     audience, curves, effective_attempt, grade, late_rules, lateness, marking, policy, submission, team,
 };
 use crate::store::memo::{self, Memo};
-use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
-use crate::store::{Store, StoreExt, StoreResult, limits};
+use crate::store::{Store, StoreExt, StoreResult};
 
 /// Returns the rule by which students can earn back points on an assignment, if it has one.
 pub(crate) fn rule(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<Option<EarnBackRule>> {

@@ -5,15 +5,13 @@ use std::collections::BTreeMap;
 use lectern_grading::late_quote;
 use lectern_grading::results::OpenWork;
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::allowances::Book;
 use crate::records::assignment::points_possible;
 use crate::records::course_totals::Ledger;
 use crate::records::gradebook_rows::{Cell, Row};
 use crate::records::quizzes::{attempt, time};
 use crate::records::{anonymous, dates, earn_back, effective_attempt, late_rules, late_terms, lateness, team_dates};
-use crate::store::prelude::*;
 
 /// Prices a student's work on the assignments at `indexes` in the ledger. Overdue work counts as if it were submitted
 /// now, in that order.

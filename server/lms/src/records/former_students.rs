@@ -5,11 +5,10 @@
 
 use lectern_proto::internal::v1::{AssignmentCountsRecord, MaterialRecord};
 
-use crate::access::actor::CourseAccess;
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::gradebook_rows::Row;
 use crate::store::paging;
-use crate::store::prelude::*;
 
 /// The course members whose work isn't counted: removed students, inactive students and staff. Staff are included
 /// because they may have been students in the course earlier.

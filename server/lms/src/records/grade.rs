@@ -4,16 +4,13 @@ use lectern_grading::{Mark, points};
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord, KeptRecord, Words};
 use lectern_proto::v1;
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::assignment::{self, points_possible};
 use crate::records::course_totals::Ledger;
 use crate::records::origin::Origin;
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::{anonymous, audience, dates, earn_back, effective_attempt, extension, file, marking, submission};
 use crate::store::phrases::{Value, audit_messages};
-use crate::store::prelude::*;
-use crate::store::{limits, lookup, validate};
 
 /// Returns a student's grade, whether or not it is posted.
 pub(crate) fn grade(store: &dyn Store, assignment_id: &AssignmentId, user_id: &UserId) -> Result<Option<GradeRecord>> {

@@ -3,7 +3,6 @@
 use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1::AssignmentGroup;
 
-use crate::store::limits;
 use crate::store::prelude::*;
 
 /// Returns a course's assignment groups, oldest first.

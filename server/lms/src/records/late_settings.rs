@@ -10,7 +10,6 @@ use lectern_proto::v1::{AssignmentSettings, DaysOff, DeductionBasis, GradingPoli
 
 use crate::records::{allowances, group, policy};
 use crate::store::prelude::*;
-use crate::store::validate;
 
 /// 100 %, in hundredths of a percent.
 const HUNDRED_PERCENT: u32 = 10_000;

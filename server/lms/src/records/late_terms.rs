@@ -8,7 +8,6 @@ use lectern_proto::v1::{self, LatePayer, LateRule};
 use crate::access::enrollment;
 use crate::records::allowances::Book;
 use crate::records::{dates, policy, team};
-use crate::store::lookup;
 use crate::store::prelude::*;
 
 /// Returns `user_id`, followed by the ids of their teammates who are still students in the course.

@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use lectern_proto::v1::ExtensionState;
 
-use crate::store::limits;
 use crate::store::prelude::*;
 
 /// Returns the ids of the assignments for which a student has a pending late-work request.

@@ -3,11 +3,8 @@
 use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1;
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::{assignment, grade, team};
-use crate::store::prelude::*;
-use crate::store::{limits, lookup};
 
 /// Returns the user under whom an attempt's comments are stored. Comments on a team submission are stored once, under
 /// the member with the lowest user id.

@@ -10,7 +10,6 @@ use lectern_proto::v1::{AccountLink, LinkState, PersonRef};
 use crate::records::account;
 use crate::store::prelude::*;
 use crate::store::tables::{Key, Keyed};
-use crate::store::{limits, validate};
 
 /// Returns the table and key under which an identity link is indexed, or `None` if it has neither subject nor username.
 pub(crate) fn index_row(link: &Identity) -> Option<(Table, Vec<u8>)> {

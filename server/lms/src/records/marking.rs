@@ -6,7 +6,6 @@ use lectern_proto::v1::{self, Criterion};
 use crate::records::origin::Origin;
 use crate::records::quizzes::written;
 use crate::records::{curves, earn_back, rubric};
-use crate::store::lookup;
 use crate::store::prelude::*;
 
 /// Returns a marking without any marks. If the attempt already has a non-automatic grade, the marking gets that grade's

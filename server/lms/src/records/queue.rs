@@ -5,13 +5,11 @@ use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1::SubmissionSummary;
 use prost::Message;
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::{anonymous, assignment, submission, team};
 use crate::store::hex::to_hex;
 use crate::store::paging::{self, PAGE_BYTES, PageRequest};
-use crate::store::prelude::*;
 
 /// Returns a page of an assignment's grading queue, and the next page token.
 pub(crate) fn of_assignment(

@@ -4,10 +4,8 @@ use lectern_grading::points;
 use lectern_proto::internal::v1::{AssignmentRecord, RubricRecord};
 use lectern_proto::v1::{self, AssignmentSettings, SubmissionType};
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::assignment::{self, points_possible};
-use crate::store::prelude::*;
 
 /// Returns an assignment's rubric, or `None` if it has none or the assignment hasn't opened for the caller yet.
 pub(crate) fn of_assignment(

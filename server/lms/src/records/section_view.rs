@@ -4,11 +4,10 @@ use std::collections::BTreeMap;
 
 use lectern_proto::internal::v1::{AssignmentCountsRecord, AssignmentRecord, MaterialRecord};
 
-use crate::access::actor::CourseAccess;
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::gradebook_rows::Row;
 use crate::store::paging;
-use crate::store::prelude::*;
 
 /// The students that a section-limited TA can see, with counts of their work.
 pub(crate) struct SectionView {

@@ -7,9 +7,8 @@ use lectern_proto::internal::v1::{
 };
 use lectern_proto::v1::{self, WorkflowState};
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::checks::{pending, unscored};
 use crate::records::effective_attempt::{self, EffectiveAttempt};
 use crate::records::gradebook_rows::Row;
@@ -18,8 +17,7 @@ use crate::records::{
     anonymous, assigned_grader, attempt_lock, audience, dates, earn_back, grade, lateness, line_comments, marking,
     team, upload,
 };
-use crate::store::prelude::*;
-use crate::store::{limits, lookup, paging};
+use crate::store::paging;
 
 /// Returns a student's latest attempt.
 pub fn latest(

@@ -7,13 +7,10 @@ use lectern_proto::internal::v1::{
 };
 use lectern_proto::v1;
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::{absence, anonymous, effective_attempt, grade, submission};
 use crate::store::phrases::{Value, names};
-use crate::store::prelude::*;
-use crate::store::{limits, lookup};
 
 /// Returns a course's team sets, oldest first.
 pub(crate) fn sets(store: &dyn Store, course_id: &CourseId) -> StoreResult<Vec<TeamSetRecord>> {

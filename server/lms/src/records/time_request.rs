@@ -3,7 +3,6 @@
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, TimeRequestRecord};
 use lectern_proto::v1;
 
-use crate::store::lookup;
 use crate::store::prelude::*;
 use crate::store::tables::Key;
 

@@ -4,12 +4,11 @@ use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{AssignmentRecord, ScheduledNumbering};
 use lectern_proto::v1::EventKind;
 
-use crate::access::context::{Audience, Tx};
+use crate::access::prelude::*;
 use crate::records::anonymous::{self, BATCH, SHORT_TRIES};
 use crate::records::submission;
 use crate::rules::{audit, schedule};
 use crate::store::phrases::{self, Value};
-use crate::store::prelude::*;
 
 /// Assigns an anonymous number to a submitter who doesn't have one yet. Does nothing unless the assignment is graded
 /// anonymously.

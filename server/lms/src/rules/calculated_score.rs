@@ -4,7 +4,7 @@ use lectern_grading::points;
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord, MarkingRecord};
 use lectern_proto::v1::KeepScore;
 
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::assignment::points_possible;
 use crate::records::checks::{checker, share};
 use crate::records::quizzes::{quiz, written};
@@ -12,7 +12,6 @@ use crate::records::{effective_attempt, grade, marking, rubric};
 use crate::rules::checks::scores;
 use crate::rules::rubrics::score;
 use crate::rules::settle::{self, Cause};
-use crate::store::prelude::*;
 
 /// Returns the raw score that the rubric, the tests or the quiz give the graded attempt. An average of attempts has none.
 pub(crate) fn raw_score(store: &dyn Store, assignment: &AssignmentRecord, grade: &GradeRecord) -> Result<Option<i64>> {

@@ -10,12 +10,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lectern_proto::internal::v1::{AssignmentCountsRecord, AssignmentRecord, GradeRecord};
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::former_students::is_former;
 use crate::records::gradebook_rows::{self, Row};
 use crate::records::{assignment, assignment_counts};
 use crate::rules::gradebook_cells;
-use crate::store::prelude::*;
 
 /// Counts a student's first submission for an assignment.
 pub(crate) fn first_attempt(tx: &mut Tx<'_, '_>, assignment_id: &AssignmentId) -> StoreResult<()> {

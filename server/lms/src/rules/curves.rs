@@ -7,13 +7,12 @@ use lectern_grading::points;
 use lectern_proto::internal::v1::{AssignmentRecord, CurveRecord, CurvesRecord};
 use lectern_proto::v1::{CheckScores, UpdateAssignmentRequest};
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::assignment::points_possible;
 use crate::records::checks::checker;
 use crate::records::quizzes::quiz;
 use crate::records::{curves, grade};
-use crate::store::prelude::*;
-use crate::store::{limits, paging};
+use crate::store::paging;
 
 pub(crate) fn put(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, record: &CurvesRecord) {
     let key = (assignment.course_id(), assignment.id());

@@ -4,7 +4,7 @@
 
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, EarlierTotalRecord, GradeRecord, MarkingRecord};
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::assignment::points_possible;
 use crate::records::origin::Origin;
 use crate::records::quizzes::quiz;
@@ -14,7 +14,6 @@ use crate::rules::rubrics::score;
 use crate::rules::settle::Cause;
 use crate::rules::{calculated_score, counts, minimum, team_grades};
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
 
 /// Returns the totals to store with a grade for `attempt` that replaces `before`.
 pub(crate) fn totals(before: &GradeRecord, attempt: u32) -> Vec<EarlierTotalRecord> {

@@ -3,7 +3,7 @@
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord};
 use lectern_proto::v1;
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::quizzes::written;
 use crate::records::{grade, marking};
 use crate::rules::rubrics::score;
@@ -11,7 +11,6 @@ use crate::rules::settle::{self, Cause};
 use crate::rules::typed_score::TypedScore;
 use crate::rules::{grading, usage};
 use crate::store::phrases::Value;
-use crate::store::prelude::*;
 
 /// Returns true if `request` repeats the stored score only because `SetGrade` can't send feedback without one.
 ///

@@ -3,9 +3,8 @@
 use lectern_proto::internal::v1::{CourseRecord, FullDisksRecord};
 use lectern_proto::v1::{CourseState, EventKind};
 
-use crate::access::context::{Audience, Tx};
+use crate::access::prelude::*;
 use crate::records::full_disks;
-use crate::store::prelude::*;
 
 /// Free space can hover around the reserve. After a shorter break than this, the previous period continues.
 const MIN_BREAK_MS: i64 = 5 * 60 * 1000;

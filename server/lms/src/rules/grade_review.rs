@@ -11,14 +11,13 @@ use lectern_proto::internal::v1::{
 };
 use lectern_proto::v1::{CourseState, CourseTotal, EventKind};
 
-use crate::access::context::{Audience, Tx};
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::course_totals::Ledger;
 use crate::records::outline::StoredOutline;
 use crate::records::{anonymous, final_grade, grade, policy};
 use crate::rules::settle::batches;
 use crate::rules::{formulas, schedule};
-use crate::store::prelude::*;
 
 /// The number of students in one batch.
 const BATCH: usize = 50;

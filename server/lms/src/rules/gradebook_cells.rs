@@ -2,10 +2,9 @@
 
 use lectern_proto::internal::v1::AssignmentRecord;
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::gradebook_rows::{Cell, Row};
 use crate::rules::grade_review;
-use crate::store::prelude::*;
 
 pub(crate) fn change(
     tx: &mut Tx<'_, '_>,

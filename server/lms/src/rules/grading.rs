@@ -3,8 +3,7 @@
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord, MinimumRecord, Words};
 use lectern_proto::v1::{self, EventKind};
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::{Audience, Tx};
+use crate::access::prelude::*;
 use crate::records::assignment::points_possible;
 use crate::records::quizzes::quiz;
 use crate::records::{curves, earn_back, effective_attempt, grade, late_terms, team};
@@ -14,8 +13,6 @@ use crate::rules::settle::Cause;
 use crate::rules::typed_score::{Meaning, TypedScore};
 use crate::rules::{anonymity, audit, counts, earlier_attempts, minimum, settle, usage, waiver};
 use crate::store::phrases::{Value, audit_messages};
-use crate::store::prelude::*;
-use crate::store::{limits, validate};
 
 /// Applies a `SetGrade` request to `student` only. Ignores the user named in the request, and doesn't grade teammates.
 pub(crate) fn set_one_grade(

@@ -16,11 +16,10 @@ use lectern_proto::internal::v1::{
 };
 use lectern_proto::v1::{CheckReport, EventKind, TestVisibility, TicketState};
 
-use crate::access::context::{Audience, Tx};
+use crate::access::prelude::*;
 use crate::records::help_queue::{self, LINGER_MS, Line, answers, work};
 use crate::rules::checks::public_runs;
 use crate::rules::schedule;
-use crate::store::prelude::*;
 
 /// How many of a ticket's changes can be undone.
 const MAX_CHANGES: usize = 5;

@@ -6,16 +6,13 @@ use lectern_grading::{earn_back, late_quote};
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord};
 use lectern_proto::v1::{self, GradingPolicy, LatePayer, LateRule};
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::allowances::{Account, Book};
 use crate::records::assignment::points_possible;
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::late_terms::{payers, submitters};
 use crate::records::{late_rules, policy, team_dates, time_request};
 use crate::rules::{resubmissions, settle};
-use crate::store::lookup;
-use crate::store::prelude::*;
 
 /// Corrects the units of the payers whose grade has a waiver, because a new attempt ends it.
 fn correct_units(

@@ -9,9 +9,9 @@ use std::collections::BTreeSet;
 use lectern_proto::internal::v1::MailMarkRecord;
 use lectern_proto::v1::EventKind;
 
-use crate::access::context::{Audience, Event, Tx};
+use crate::access::context::Event;
+use crate::access::prelude::*;
 use crate::records::mail;
-use crate::store::prelude::*;
 
 /// Marks everything that the current command changed, if the cluster sends email.
 pub(crate) fn mark(tx: &mut Tx<'_, '_>) -> StoreResult<()> {

@@ -7,7 +7,7 @@ use lectern_grading::curve::CENT;
 use lectern_grading::points;
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord, MinimumRecord};
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::assignment::points_possible;
 use crate::records::origin::Origin;
 use crate::records::quizzes::quiz;
@@ -15,9 +15,7 @@ use crate::records::{curves, grade};
 use crate::rules::grading::Report;
 use crate::rules::settle::{self, Cause};
 use crate::rules::{calculated_score, counts};
-use crate::store::lookup;
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
 
 /// Returns the minimum that regrading `before` to the raw score `granted` sets. Returns `None` if the new score is exact,
 /// because it is lower, corrects a typed score, or has no calculated score beneath it.

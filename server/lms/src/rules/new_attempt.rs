@@ -3,13 +3,12 @@
 use lectern_proto::internal::v1::{AssignmentRecord, SubmissionRecord, UploadRecord};
 use lectern_proto::v1::{Counted, EventKind};
 
-use crate::access::context::{Audience, Tx};
+use crate::access::prelude::*;
 use crate::records::effective_attempt::{self, EffectiveAttempt};
 use crate::records::quizzes::quiz;
 use crate::records::submission;
 use crate::rules::settle::Cause;
 use crate::rules::{anonymity, checks, counts, gradebook_cells, settle, what_counts};
-use crate::store::prelude::*;
 
 /// A student's validated work: text, files or both.
 pub(crate) struct Work {

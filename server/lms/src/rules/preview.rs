@@ -3,14 +3,12 @@
 
 use lectern_proto::v1::GradeChange;
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::{Context, Tx, View};
+use crate::access::context::Context;
+use crate::access::prelude::*;
 use crate::records::{anonymous, grade};
 use crate::rules::settle::batches::{self, Consent};
 use crate::store::ids::{self, IdSource};
-use crate::store::lookup;
 use crate::store::overlay::Overlay;
-use crate::store::prelude::*;
 
 /// The log index of a previewed command, which is newer than every real entry.
 const INDEX: u64 = u64::MAX / 2;

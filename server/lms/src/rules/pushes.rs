@@ -7,11 +7,9 @@
 use lectern_proto::internal::v1::{CourseRecord, GitRecord, PushRecord, UploadRecord};
 use lectern_proto::v1::{FileDeclaration, GitPush};
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::git_history;
 use crate::rules::usage;
-use crate::store::limits;
-use crate::store::prelude::*;
 
 /// The file name under which every git pack is stored.
 const PACK_NAME: &str = "git-history.pack";

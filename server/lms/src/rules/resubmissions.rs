@@ -11,7 +11,7 @@ use lectern_proto::internal::v1::{
 };
 use lectern_proto::v1::{EarnBackOffer, UpdateAssignmentRequest};
 
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::records::assignment::points_possible;
 use crate::records::earn_back::{self, Window};
 use crate::records::gradebook_rows::Row;
@@ -19,9 +19,8 @@ use crate::records::{allowances, curves, grade, submission};
 use crate::rules::settle::{self, Cause};
 use crate::rules::waiver;
 use crate::store::phrases::because;
-use crate::store::prelude::*;
 use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, paging, tables};
+use crate::store::{Order, Store, StoreExt, StoreResult, paging, tables};
 
 /// How a resubmission arrived.
 #[derive(Clone, Copy)]

@@ -7,12 +7,11 @@ use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{CourseRecord, CourseRetentionRecord, ScheduledRetention};
 use lectern_proto::v1::EventKind;
 
-use crate::access::context::{Audience, Tx};
+use crate::access::prelude::*;
 use crate::records::retention;
 use crate::rules::audit::Entry;
 use crate::rules::{deletion, schedule};
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
 
 /// The number of courses to reschedule per batch after the cluster-wide retention rule changes.
 const BATCH: usize = 100;

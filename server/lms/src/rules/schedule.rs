@@ -3,8 +3,7 @@
 use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{ScheduleRecord, ScheduledRelease};
 
-use crate::access::context::Tx;
-use crate::store::prelude::*;
+use crate::access::prelude::*;
 
 /// A special time for low-priority entries, which run only after all due entries.
 pub(crate) const LOW_PRIORITY: i64 = 0;

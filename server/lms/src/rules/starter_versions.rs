@@ -5,11 +5,10 @@ use std::collections::BTreeSet;
 
 use lectern_proto::internal::v1::{AssignmentRecord, StarterVersionRecord};
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::{assignment, starter};
 use crate::rules::stored_files;
 use crate::store::keys::time_value;
-use crate::store::prelude::*;
 
 /// Updates the history of starter files when an assignment is edited. Saves the previous version if students could see
 /// it, and deletes files that no version uses any more. If `forget` is set, deletes all earlier versions instead.

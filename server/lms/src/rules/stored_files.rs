@@ -12,12 +12,11 @@ use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{FileRecord, FileUse, UploadChunkRecord, UploadRecord};
 use lectern_proto::v1::FileDeclaration;
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::file_tree::{chunk_count, merge};
 use crate::records::upload;
 use crate::rules::{schedule, usage};
 use crate::store::StoreError;
-use crate::store::prelude::*;
 
 /// Ends an upload session and turns it into stored files that belong to `used_by_id`.
 ///

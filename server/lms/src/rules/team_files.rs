@@ -5,12 +5,11 @@
 
 use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord};
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::origin::Origin;
 use crate::records::{curves, former_students, grade, team};
 use crate::rules::rubrics::marking;
 use crate::rules::settle::{self, Cause};
-use crate::store::prelude::*;
 
 /// Returns true if this rule applies to a file's score that replaces `before`. A grade that a person made individual
 /// stays so.

@@ -6,13 +6,11 @@
 use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, Words};
 use lectern_proto::v1;
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::records::{anonymous, curves, grade, team};
 use crate::rules::settle::Cause;
 use crate::rules::typed_score::{Meaning, TypedScore};
 use crate::rules::{feedback, grading, settle, waiver};
-use crate::store::prelude::*;
 
 /// A grade for a student and, unless the request says otherwise, for their team.
 pub(crate) struct TeamGrade<'a> {

@@ -5,7 +5,7 @@
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord};
 use lectern_proto::v1::{self, KeepScore};
 
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::records::assignment::points_possible;
 use crate::records::origin::Origin;
 use crate::records::quizzes::quiz;
@@ -13,7 +13,6 @@ use crate::records::{grade, lateness, marking};
 use crate::rules::rubrics::score;
 use crate::rules::settle::{self, Cause};
 use crate::rules::typed_score::TypedScore;
-use crate::store::prelude::*;
 
 /// Returns true if `request` begins or ends a waiver, and repeats the stored score only because `SetGrade` needs one.
 pub(crate) fn is_alone(before: &GradeRecord, request: &v1::SetGradeRequest) -> bool {

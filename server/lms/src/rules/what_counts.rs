@@ -4,12 +4,11 @@
 use lectern_proto::internal::v1::{AssignmentRecord, CountedRecord, SubmissionRecord};
 use lectern_proto::v1::{ChosenBy, Counted, CountsBecause};
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::attempt_lock;
 use crate::records::effective_attempt::{self, EffectiveAttempt};
 use crate::rules::settle::Cause;
 use crate::rules::{checks, counts, settle};
-use crate::store::prelude::*;
 
 /// Checks whether the counted attempt has a posted grade that the `new` attempt must not replace. If so, the graded
 /// attempt keeps counting and is returned. Otherwise returns `None`.

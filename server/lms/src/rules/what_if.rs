@@ -8,15 +8,12 @@ use std::collections::BTreeMap;
 use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord};
 use lectern_proto::v1;
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::records::assignment::points_possible;
 use crate::records::course_totals::Ledger;
 use crate::records::{curves, effective_attempt, final_grade, forecast, grade};
 use crate::rules::preview;
 use crate::rules::settle::{self, Cause};
-use crate::store::prelude::*;
-use crate::store::validate;
 
 /// Maps the index of an assignment in the ledger to the score to try. `None` tries the work without a score.
 type Tried = BTreeMap<usize, Option<i64>>;

@@ -22,14 +22,14 @@ mod typed_ids;
 pub mod validate;
 
 /// The typed ids, and the traits that read them from records. Inside this crate, it also has what nearly every module
-/// needs to read tables and to refuse.
+/// needs to read tables, to validate input and to refuse.
 pub mod prelude {
     pub use super::accessors::*;
     pub(crate) use super::phrases::because;
     pub(crate) use super::refusal::{Result, refuse};
     pub(crate) use super::tables::{self, Table};
     pub use super::typed_ids::{AssignmentId, AssignmentIdBuf, CourseId, CourseIdBuf, UserId, UserIdBuf};
-    pub(crate) use super::{Order, Store, StoreExt, StoreResult};
+    pub(crate) use super::{Order, Store, StoreExt, StoreResult, limits, lookup, validate};
 }
 
 use std::any::Any;

@@ -11,7 +11,6 @@ use lectern_proto::internal::v1::ThreadRecord;
 use lectern_proto::v1::{CourseState, EnrollmentType, ThreadVisibility};
 
 use crate::access::{enrollment, sections};
-use crate::store::lookup;
 use crate::store::prelude::*;
 
 /// A student named in the title of a similarity case.

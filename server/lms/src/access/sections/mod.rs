@@ -11,10 +11,8 @@
 use lectern_proto::internal::v1::{CourseRecord, EnrollmentRecord, SectionRecord};
 use lectern_proto::v1::{EnrollmentType, SectionLimit};
 
-use crate::access::actor::CourseAccess;
 use crate::access::enrollment;
-use crate::store::limits;
-use crate::store::prelude::*;
+use crate::access::prelude::*;
 
 impl CourseAccess {
     /// Returns true if the caller is a TA who can only see the students in certain sections.

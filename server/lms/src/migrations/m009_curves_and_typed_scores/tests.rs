@@ -10,7 +10,6 @@ use crate::fixture::{Class, cs101, on};
 use crate::migrations::rows;
 use crate::records::grade;
 use crate::requests::grading::rubrics::fixture::RubricFixture;
-use crate::store::lookup;
 use crate::store::overlay::Overlay;
 use crate::store::prelude::*;
 use crate::store::tables::Table;

@@ -19,16 +19,14 @@ use unicode_normalization::{
     char::{decompose_canonical, is_combining_mark},
 };
 
-use crate::access::actor::{Actor, CourseAccess};
-use crate::access::context::View;
+use crate::access::actor::Actor;
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::assignment_settings::accepts_type;
 use crate::records::checks::checker;
 use crate::records::{assignment_counts, lateness, receipt_key, submission, team};
-use crate::store::lookup;
 use crate::store::lookup::ANONYMOUS_PREFIX as PREFIX;
 use crate::store::paging::{self, PageRequest};
-use crate::store::prelude::*;
 
 /// The number of attempts to process per batch when assigning anonymous numbers.
 pub(crate) const BATCH: usize = 200;

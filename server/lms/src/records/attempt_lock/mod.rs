@@ -14,7 +14,6 @@ use lectern_proto::v1::{Counted, OverrideSettings};
 use crate::records::dates::EffectiveDates;
 use crate::records::quizzes::quiz;
 use crate::records::{anonymous, dates, effective_attempt, extension, grade, team, team_dates, timed};
-use crate::store::limits;
 use crate::store::prelude::*;
 
 /// The reason why a student can no longer choose which attempt counts for their grade.

@@ -10,12 +10,11 @@
 
 use lectern_proto::internal::v1::{AssignmentRecord, EnrollmentRecord};
 
-use crate::access::actor::CourseAccess;
+use crate::access::prelude::*;
 use crate::access::{enrollment, sections};
 use crate::records::gradebook_rows::{Cell, CellContext, Row};
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::{dates, extension, timed};
-use crate::store::prelude::*;
 
 /// Whether an assignment applies to a student, based on the student's sections.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -6,7 +6,6 @@ use lectern_proto::v1::{CheckMetadata, CheckState, CheckSubmitter, EarlierAttemp
 use crate::records::checks::{check, of_attempt};
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::{anonymous, submission};
-use crate::store::lookup;
 use crate::store::prelude::*;
 
 /// The maximum number of earlier attempts that tests are told about.

@@ -5,7 +5,6 @@ use lectern_proto::v1::{CheckScores, CheckState, Counted, CountsBecause};
 
 use crate::records::checks::{check, checker, has_ended, of_attempt};
 use crate::records::{effective_attempt, grade};
-use crate::store::limits;
 use crate::store::prelude::*;
 
 /// Returns the rerun that a change of the tests has started, until it is applied or dropped.

@@ -7,7 +7,6 @@ use lectern_proto::{DEFAULT_RUNS_PER_DAY, PUBLIC_TESTS};
 
 use crate::records::checks::{checker, queue};
 use crate::records::file;
-use crate::store::lookup;
 use crate::store::prelude::*;
 use crate::store::tables::Key;
 

@@ -5,13 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1::{CheckReport, TestVisibility};
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::checks::parse_attempt_key;
 use crate::records::quizzes::quiz;
 use crate::records::{earn_back, grade, submission, timed};
-use crate::store::limits;
-use crate::store::prelude::*;
 
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 

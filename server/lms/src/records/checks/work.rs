@@ -6,8 +6,8 @@ use lectern_proto::v1::CheckLease;
 
 use crate::records::checks::{checker, metadata};
 use crate::records::{file, git_history, team};
+use crate::store::ids;
 use crate::store::prelude::*;
-use crate::store::{ids, lookup};
 
 /// Derives the check id for a submission and checker version. The id is a digest of the submitted text, the files with
 /// their names and modes, and the version. It also covers the commit and the metadata if the tests read them.

@@ -15,12 +15,10 @@
 use lectern_proto::internal::v1::{AssignmentRecord, CountedRecord, SubmissionRecord, Words};
 use lectern_proto::v1::{Counted, CountsBecause};
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::quizzes::{quiz, results};
 use crate::records::{grade, lateness, submission};
 use crate::store::phrases::{self, audit_messages};
-use crate::store::prelude::*;
 
 /// A summary of a student's attempts at an assignment.
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -1,7 +1,6 @@
 use super::*;
 use crate::fixture::late::daily;
 use crate::fixture::{Class, DAY_MS, HOUR_MS, RunResult, cs101, on};
-use crate::store::limits;
 use lectern_proto::POINT;
 use lectern_proto::v1;
 use proptest::prelude::*;

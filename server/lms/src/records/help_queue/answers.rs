@@ -3,7 +3,6 @@
 use lectern_proto::internal::v1::TestAnswerRecord;
 use lectern_proto::v1;
 
-use crate::store::lookup;
 use crate::store::prelude::*;
 
 /// The maximum number of answers for one assignment.

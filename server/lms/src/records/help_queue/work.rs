@@ -5,14 +5,11 @@
 use lectern_proto::internal::v1::{FileRecord, FileUse, SubmissionRecord, TicketRecord};
 use lectern_proto::v1::{self, CheckReport, CheckState};
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::anonymous;
 use crate::records::checks::shown::{self, Reader};
 use crate::records::checks::{self, checker, public_run, total};
 use crate::records::help_queue::{find, is_taken_by};
-use crate::store::lookup;
-use crate::store::prelude::*;
 
 /// Returns true if the caller is staff who may read the ticket: they see its student, or have taken it.
 pub(crate) fn is_open_to_staff(view: &View<'_>, access: &CourseAccess, ticket: &TicketRecord) -> StoreResult<bool> {

@@ -3,13 +3,10 @@
 use lectern_proto::internal::v1::{AssignmentRecord, AttemptQuestionRecord, QuizAttemptRecord};
 use lectern_proto::v1::{self, Answer, ItemKind, QuizAttemptState};
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::quizzes::results;
 use crate::store::phrases::names;
-use crate::store::prelude::*;
 use crate::store::tables::Key;
-use crate::store::validate;
 
 const MAX_ANSWER_BYTES: usize = 2_000;
 /// The maximum length of an essay answer, in bytes. This is about 3,000 words.

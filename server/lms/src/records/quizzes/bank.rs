@@ -6,9 +6,7 @@ use lectern_grading::quiz::may_draw;
 use lectern_proto::internal::v1::{ItemRecord, ItemVersionRecord};
 use lectern_proto::v1::{ItemContent, ItemKind, ItemPool};
 
-use crate::access::actor::CourseAccess;
-use crate::store::limits;
-use crate::store::prelude::*;
+use crate::access::prelude::*;
 
 /// Returns whether a question has the given topic and difficulty. An empty topic or a difficulty of 0 matches any
 /// question.

@@ -6,12 +6,10 @@ use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, ItemRecord, Qu
 use lectern_proto::v1::{self, CourseState, ItemPool, QuizEntry, RegradeRule, ResultsWhen, SubmissionType};
 use prost::Message;
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::quizzes::{attempt, bank};
 use crate::records::{assignment, dates, extension, timed};
 use crate::store::memo::{self, Memo};
-use crate::store::prelude::*;
 
 /// Looks up a quiz by name. Refuses if the caller can't see the assignment, or if it isn't a quiz.
 pub(crate) fn open(store: &dyn Store, access: &CourseAccess, name: &str) -> Result<AssignmentRecord> {

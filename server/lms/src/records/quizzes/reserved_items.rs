@@ -6,10 +6,9 @@ use std::collections::BTreeMap;
 use lectern_proto::internal::v1::{CourseRecord, ItemRecord};
 use lectern_proto::v1::ItemPool;
 
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::quizzes::{attempt, bank, quiz};
-use crate::store::prelude::*;
-use crate::store::{limits, lookup, paging};
+use crate::store::paging;
 
 /// The questions that a course's quizzes may still ask, or are asking in attempts in progress. Includes unpublished
 /// quizzes.

@@ -4,12 +4,10 @@ use lectern_base::ssh_key::{KeyError, PublicKey};
 use lectern_proto::internal::v1::{SignInWithSshKey, SshKeyRecord};
 use lectern_proto::v1::{self, SshKey, User, UserState};
 
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::records::account;
 use crate::requests::admin::{auth, identities};
 use crate::rules::audit::Entry;
-use crate::store::prelude::*;
-use crate::store::{limits, lookup, validate};
 
 /// Parses a public key. The API layer also calls this, so that a private key is rejected before it reaches the Raft
 /// log.

@@ -14,17 +14,14 @@ use lectern_proto::v1::{
     PrepareAnswerResponse, RegisterTutorRequest, RegisterTutorResponse, Tutor, UserState,
 };
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::{Tx, View};
 use crate::access::delegation::{Delegation, Subject};
+use crate::access::prelude::*;
 use crate::requests::course::{courses, materials};
 use crate::requests::coursework::assignments;
 use crate::requests::grading::grades;
 use crate::requests::messages::{announcements, threads};
 use crate::requests::quizzes;
 use crate::rules::quizzes::exams;
-use crate::store::prelude::*;
-use crate::store::{lookup, validate};
 
 const MAX_TUTORS: usize = 64;
 /// A page size that requests as many rows as the server allows.

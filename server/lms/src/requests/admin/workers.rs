@@ -9,13 +9,12 @@ use lectern_proto::v1::{
     WorkerStatus,
 };
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::account;
 use crate::records::checks::queue;
 use crate::requests::admin::{accounts, auth};
 use crate::rules::audit::Entry;
 use crate::rules::checks::leases;
-use crate::store::prelude::*;
 
 const BATCH: usize = 1_000;
 

@@ -4,15 +4,12 @@
 use lectern_proto::internal::v1::{AssignmentRecord, CheckWalk, CheckerRecord, CourseRecord};
 use lectern_proto::v1::{self, EventKind};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Audience, Tx, View};
+use crate::access::prelude::*;
 use crate::records::checks::checker;
 use crate::requests::checks::settings;
 use crate::rules::audit;
 use crate::rules::checks::{approval, trials, walk};
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
-use crate::store::validate;
 
 const MAX_LISTED: usize = 200;
 

@@ -7,8 +7,7 @@ use lectern_proto::internal::v1::{
 };
 use lectern_proto::v1::{self, CheckLease, CheckState};
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::records::checks::public_run::{self, QUOTA_WINDOW_MS};
 use crate::records::checks::shown::Reader;
 use crate::records::checks::{check, checker};
@@ -18,7 +17,6 @@ use crate::requests::coursework::uploads::{self, NewSession};
 use crate::requests::messages::help_queue::answers;
 use crate::rules::checks::public_runs;
 use crate::rules::stored_files;
-use crate::store::prelude::*;
 
 /// The maximum total size of a public run's files. These files don't count towards storage quotas, so they can't use up
 /// the space that a student needs for submissions.

@@ -7,7 +7,6 @@ use lectern_proto::MAX_TRACE_BYTES;
 use lectern_proto::v1::{CheckReport, ReportCheckRequest, TestResult};
 use prost::Message as _;
 
-use crate::store::limits;
 use crate::store::prelude::*;
 
 /// The maximum combined size of a report's texts (test outputs, overall output and log).

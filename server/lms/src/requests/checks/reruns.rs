@@ -3,15 +3,12 @@
 use lectern_proto::internal::v1::{AssignmentRecord, CheckWalk, CheckerRecord, RerunRecord, Words};
 use lectern_proto::v1::{self, EventKind, RerunAction};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Audience, Tx};
+use crate::access::prelude::*;
 use crate::records::checks::{checker, pending};
 use crate::records::{anonymous, assignment, effective_attempt};
 use crate::rules::checks::{rerun, retest, storage, walk};
 use crate::rules::{anonymity, audit};
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
-use crate::store::{lookup, validate};
 
 /// Starts, applies, drops or undoes a rerun.
 pub(crate) fn rerun_checks(tx: &mut Tx<'_, '_>, request: &v1::RerunChecksRequest) -> Result<v1::RerunChecksResponse> {

@@ -3,16 +3,14 @@
 use lectern_proto::internal::v1::{AssignmentRecord, CheckRecord, CheckedAttemptRecord};
 use lectern_proto::v1::{self, CheckReport, CheckState};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::checks::shown::{self, Reader};
 use crate::records::checks::{check, checker, of_attempt, parse_attempt_key, queue, total, unscored};
 use crate::records::help_queue::answers::has_current_tests;
 use crate::records::{anonymous, assignment, submission};
 use crate::requests::messages::help_queue::answers;
+use crate::store::decode;
 use crate::store::paging::{self, PageRequest};
-use crate::store::prelude::*;
-use crate::store::{decode, limits};
 
 /// The failure message shown for a failed check when the runner gave no reason.
 const TIMEOUT_REASON: &str = "the runner did not report in time";

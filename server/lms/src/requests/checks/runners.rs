@@ -7,7 +7,7 @@ use lectern_proto::internal::v1::{
 use lectern_proto::v1::{self, CheckLease};
 
 use crate::access::actor::Actor;
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::records::checks::queue::{self, Next};
 use crate::records::checks::{check, checker, work};
 use crate::records::{file, git_history};
@@ -15,8 +15,6 @@ use crate::requests::checks::{public_runs, report};
 use crate::rules::checks::public_runs::grant as grant_run;
 use crate::rules::checks::{leases, outcome, storage, trials};
 use crate::store::paging::PAGE_BYTES;
-use crate::store::prelude::*;
-use crate::store::{lookup, validate};
 
 const MAX_LEASES_PER_REQUEST: usize = 16;
 /// The maximum number of leases that one runner account can hold at a time.

@@ -6,8 +6,7 @@ use lectern_proto::PUBLIC_TESTS;
 use lectern_proto::internal::v1::{AssignmentRecord, CheckWalk, CheckerRecord, CheckerVersionRecord, FileUse, Words};
 use lectern_proto::v1::{self, CheckScores, CheckerSettings, EventKind, SubmissionType};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Audience, Tx, View};
+use crate::access::prelude::*;
 use crate::records::assignment_settings::accepts_type;
 use crate::records::checks::{self, checker, pending, total};
 use crate::records::section_view::SectionView;
@@ -17,10 +16,9 @@ use crate::requests::coursework::uploads;
 use crate::rules::checks::leases::MAX_CHECK_SECONDS;
 use crate::rules::checks::{approval, bundle, rerun, storage, totals, trials, walk};
 use crate::rules::{audit, help_queue, stored_files, unknown_fields};
+use crate::store::paging;
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
 use crate::store::refusal::check_revision;
-use crate::store::{lookup, paging, validate};
 
 /// The maximum number of tests (given by name, number or tag) that one rubric criterion can list.
 const MAX_TESTS_PER_CRITERION: usize = 200;

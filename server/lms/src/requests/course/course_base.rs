@@ -6,11 +6,9 @@
 use lectern_proto::internal::v1::CourseBaseRecord;
 use lectern_proto::v1;
 
-use crate::access::actor::Role;
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
+use crate::store::decode;
 use crate::store::paging::{self, PageRequest};
-use crate::store::prelude::*;
-use crate::store::{decode, validate};
 
 /// The maximum number of entries that one request can write or remove.
 const MAX_BATCH: usize = 500;

@@ -8,14 +8,12 @@ use jiff::tz::TimeZone;
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord};
 use lectern_proto::v1;
 
-use crate::access::context::{Audience, Tx};
+use crate::access::prelude::*;
 use crate::records::{assignment, time_zone};
 use crate::requests::course::materials;
 use crate::requests::coursework::assignments;
 use crate::rules::quizzes::closing;
 use crate::rules::{deadline_sweep, missing, schedule};
-use crate::store::limits;
-use crate::store::prelude::*;
 
 const BATCH: usize = 100;
 /// The start of the year 9999. A course folder uses this date for "never", so it must not move.

@@ -6,12 +6,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use lectern_proto::v1::{self, CheckState};
 use prost::Message as _;
 
-use crate::access::actor::Role;
-use crate::access::context::View;
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::{anonymous, assignment, checks, earn_back, effective_attempt};
-use crate::store::prelude::*;
-use crate::store::{limits, paging};
+use crate::store::paging;
 
 const MAX_TESTS: usize = 20;
 /// The maximum total size of the test reports that one query reads. Reports can be large, since they include test

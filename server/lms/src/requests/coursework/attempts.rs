@@ -3,8 +3,7 @@
 use lectern_proto::internal::v1::{AssignmentRecord, CountedRecord};
 use lectern_proto::v1::{self, ChosenBy, Counted, EventKind};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Audience, Tx, View};
+use crate::access::prelude::*;
 use crate::records::attempt_lock::{self, Lock};
 use crate::records::effective_attempt::{self, EffectiveAttempt};
 use crate::records::quizzes::quiz;
@@ -12,8 +11,6 @@ use crate::records::{anonymous, assignment, queue, submission, team};
 use crate::requests::grading::rubrics;
 use crate::rules::{anonymity, audit, earlier_attempts, late_cost, what_counts};
 use crate::store::paging::{self, PageRequest};
-use crate::store::prelude::*;
-use crate::store::{lookup, validate};
 
 /// Returns a single attempt. Students can get their own attempts, and staff can get any student's.
 pub fn get_submission(view: &View<'_>, request: &v1::GetSubmissionRequest) -> Result<v1::GetSubmissionResponse> {

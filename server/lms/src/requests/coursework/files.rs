@@ -3,15 +3,12 @@
 use lectern_proto::internal::v1::{AssignmentRecord, FileRecord, FileUse};
 use lectern_proto::{CHUNK_BYTES, PACKED_BYTES, PACKED_FILES, PUBLIC_TESTS, v1};
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::help_queue::work;
 use crate::records::{anonymous, assignment, document, file, git_history, starter};
 use crate::requests::checks;
 use crate::requests::course::materials;
 use crate::requests::grading::feedback;
-use crate::store::lookup;
-use crate::store::prelude::*;
 use crate::store::refusal::{Failure, Reason};
 
 pub use crate::records::document::is_page;

@@ -6,11 +6,9 @@ use lectern_grading::calendar::Calendar;
 use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1::{self, OverriddenDate, OverrideSettings};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::{assignment, dates, extension, late_rules, late_settings, policy};
 use crate::requests::deadlines::extensions::{self, Target};
-use crate::store::prelude::*;
 
 /// The maximum number of assignments that one command postpones.
 const MAX_ASSIGNMENTS: usize = 50;

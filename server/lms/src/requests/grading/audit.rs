@@ -3,14 +3,12 @@
 use lectern_proto::internal::v1::AuditRecord;
 use lectern_proto::v1::{AuditEntry, ListAuditRequest, ListAuditResponse, PersonRef};
 
-use crate::access::actor::Role;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::{account, anonymous};
 use crate::rules::audit;
 use crate::store::keys::NO_ID;
 use crate::store::paging::{self, PageRequest};
-use crate::store::prelude::*;
-use crate::store::{decode, ids, lookup};
+use crate::store::{decode, ids};
 
 /// The largest assumed gap between an entry's timestamp and the time encoded in the entry's id. The id is generated
 /// when a change is requested, but the timestamp is set when the change is applied.

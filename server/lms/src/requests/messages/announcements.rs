@@ -8,18 +8,16 @@
 use lectern_proto::internal::v1::{AnnouncementRecord, EnrollmentRecord};
 use lectern_proto::v1::{self, EventKind};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Audience, Tx, View};
+use crate::access::prelude::*;
 use crate::access::sections;
 use crate::records::{assignment, document};
 use crate::requests::messages::corrections;
 use crate::rules::{audit, usage};
+use crate::store::decode;
 use crate::store::ids::is_id;
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{Value, audit_messages};
-use crate::store::prelude::*;
 use crate::store::refusal::check_revision;
-use crate::store::{decode, limits, lookup, validate};
 
 /// How many of a course's most recent announcements are considered for the unread count.
 const MAX_COUNTED: usize = 200;

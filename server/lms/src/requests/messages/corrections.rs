@@ -6,13 +6,11 @@
 use lectern_documents::markdown::without_comments;
 use lectern_proto::internal::v1::{AnnouncementRecord, AssignmentRecord};
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::{assignment, starter};
 use crate::requests::messages::announcements;
 use crate::rules::usage;
-use crate::store::prelude::*;
 
 /// Returns the id of the assignment that a new announcement corrects, or an empty string if `name` is empty.
 pub(super) fn resolve(store: &dyn Store, access: &CourseAccess, name: &str) -> Result<String> {

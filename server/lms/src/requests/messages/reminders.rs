@@ -3,12 +3,10 @@
 use lectern_proto::internal::v1::ReminderRecord;
 use lectern_proto::v1::{self, CourseState, EventKind};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Audience, Tx};
+use crate::access::prelude::*;
 use crate::access::sections;
 use crate::records::{anonymous, assignment, dates, reminder};
 use crate::rules::{audit, mail};
-use crate::store::prelude::*;
 
 /// Records a reminder, from which notifications and emails are derived. Changes nothing if it concerns nobody.
 pub(crate) fn remind_students(

@@ -16,7 +16,7 @@ use crate::requests::people::sis::{self, Column, Row, Sheet};
 use crate::store::phrases::{Value, names, rows};
 use crate::store::prelude::*;
 use crate::store::refusal::{Failure, bad_row};
-use crate::store::{paging, phrases, validate};
+use crate::store::{paging, phrases};
 
 /// The file name shown in messages.
 pub(crate) const FILE: &str = "users.csv";

@@ -3,10 +3,9 @@
 use lectern_proto::internal::v1::{AuditRecord, Words};
 use lectern_proto::v1::EventKind;
 
-use crate::access::context::{Audience, Tx};
+use crate::access::prelude::*;
 use crate::store::phrases;
 use crate::store::phrases::Value;
-use crate::store::prelude::*;
 
 /// A change to record in the audit trail. The old value, the new value and the reason are empty until they are set.
 #[must_use]

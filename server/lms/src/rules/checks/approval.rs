@@ -7,10 +7,9 @@
 use lectern_proto::internal::v1::CheckerVersionRecord;
 use lectern_proto::v1::{CheckerSettings, SetCheckerRequest};
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::checks::checker;
 use crate::rules::checks::bundle;
-use crate::store::prelude::*;
 
 /// Checks whether newly uploaded tests can inherit the approval of an earlier upload. Returns the version of that
 /// earlier upload, or 0 if they can't.

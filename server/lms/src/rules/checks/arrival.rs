@@ -3,12 +3,11 @@
 use lectern_proto::internal::v1::{AssignmentRecord, CheckRecord, CheckedAttemptRecord, SubmissionRecord};
 use lectern_proto::v1::CheckState;
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::checks::{check, checker, has_ended, queue};
 use crate::records::quizzes::quiz;
 use crate::records::submission;
 use crate::rules::checks::{outcome, storage};
-use crate::store::prelude::*;
 
 /// Queues a check for a newly stored attempt, if the assignment has a checker.
 pub(crate) fn queue_check(

@@ -3,11 +3,10 @@
 
 use lectern_proto::internal::v1::{AssignmentRecord, CheckRecord, CheckerVersionRecord};
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::checks::checker;
 use crate::rules::checks::trials;
 use crate::rules::stored_files;
-use crate::store::prelude::*;
 
 /// Takes a reference to the files uploaded with a checker version. A new check needs them, and so do runners to prepare
 /// the bundles that inherit their approval.

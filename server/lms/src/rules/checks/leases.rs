@@ -7,12 +7,11 @@ use lectern_proto::internal::v1::{
 };
 use lectern_proto::v1::CheckState;
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::checks::check;
 use crate::records::dates;
 use crate::rules::checks::{outcome, storage};
 use crate::rules::schedule;
-use crate::store::prelude::*;
 
 /// The maximum duration of a check, in seconds.
 pub(crate) const MAX_CHECK_SECONDS: u32 = 2_400;

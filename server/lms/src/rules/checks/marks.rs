@@ -5,12 +5,11 @@ use std::collections::BTreeMap;
 use lectern_grading::points;
 use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, MarkRecord, MarkingRecord, RubricRecord};
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::{grade, marking, rubric};
 use crate::rules::checks::scores::{self, Work};
 use crate::rules::grading::Report;
 use crate::rules::rubrics::{half_scored, score};
-use crate::store::prelude::*;
 
 /// Stores `points_by_criterion` as the checker's rubric scores. Clears the checker's scores for all other criteria.
 /// Criteria that a person has scored are left alone.

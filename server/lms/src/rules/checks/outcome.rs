@@ -5,14 +5,12 @@ use lectern_proto::internal::v1::{AssignmentRecord, CheckRecord, CheckReportReco
 use lectern_proto::v1::{CheckReport, CheckState, EventKind};
 use prost::Message as _;
 
-use crate::access::context::{Audience, Tx};
+use crate::access::prelude::*;
 use crate::records::checks::{check, of_attempt, parse_attempt_key, unscored};
 use crate::records::effective_attempt;
 use crate::rules::checks::{bundle, leases, rerun, retest, scores, storage, totals};
 use crate::rules::settle::Cause;
 use crate::rules::{help_queue, schedule, settle, usage};
-use crate::store::lookup;
-use crate::store::prelude::*;
 
 /// The maximum number of attempts that one job delivers an outcome to.
 const BATCH: usize = 50;

@@ -16,13 +16,12 @@ use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{CheckLeaseRecord, PublicRunRecord, UploadRecord};
 use lectern_proto::v1::{CheckLease, CheckReport, CheckState};
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::checks::public_run::{self, QUOTA_WINDOW_MS};
 use crate::records::help_queue::{self as tickets, UNDO_MS};
 use crate::rules::checks::leases;
 use crate::rules::{help_queue, schedule, stored_files};
 use crate::store::keys::Parts as _;
-use crate::store::prelude::*;
 
 /// How long a public run may stay in the uploading or waiting state, and how long its result is kept.
 const STATE_TIMEOUT_MS: i64 = 10 * 60 * 1000;

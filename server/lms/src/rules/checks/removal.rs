@@ -6,11 +6,10 @@ use lectern_proto::internal::v1::{CheckRecord, CheckedAttemptRecord};
 use lectern_proto::v1::CheckState;
 use prost::Message as _;
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::checks::{check, has_ended, parse_attempt_key};
 use crate::rules::checks::{bundle, leases, storage};
 use crate::rules::usage;
-use crate::store::prelude::*;
 
 /// Detaches an attempt from its current check and from the checks of its last rerun. `key` is the attempt's key in
 /// [`tables::CheckedAttempts`].

@@ -10,14 +10,12 @@ use lectern_proto::internal::v1::{
 };
 use lectern_proto::v1::{CheckState, EventKind};
 
-use crate::access::context::{Audience, Tx};
+use crate::access::prelude::*;
 use crate::records::checks::{check, checker, has_ended, of_attempt, parse_attempt_key, pending, total};
 use crate::records::{effective_attempt, grade};
 use crate::rules::checks::walk::switch_results;
 use crate::rules::checks::{storage, walk};
 use crate::rules::preview;
-use crate::store::limits;
-use crate::store::prelude::*;
 
 /// What has started a rerun.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -5,15 +5,13 @@
 
 use lectern_proto::internal::v1::{AssignmentRecord, BulkGradeRecord, CourseRecord, GradeRecord};
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::origin::Origin;
 use crate::records::{effective_attempt, grade};
 use crate::rules::checks::scores::{self, Occasion, Work};
 use crate::rules::settle::{self, Cause};
 use crate::rules::{grading, saved_grades};
-use crate::store::lookup;
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
 
 /// Grades the rerun's result. Returns the earlier grade, if an undo needs it.
 pub(super) fn apply(

@@ -5,12 +5,11 @@ use lectern_proto::internal::v1::{
 };
 use lectern_proto::v1::{CheckState, EventKind};
 
-use crate::access::context::{Audience, Tx};
+use crate::access::prelude::*;
 use crate::records::checks::{check, checker, has_ended, of_attempt};
 use crate::records::{submission, team};
 use crate::rules::checks::walk::switch_results;
 use crate::rules::checks::{removal, scores, storage};
-use crate::store::prelude::*;
 
 /// Queues a new check for `work` and for the teammates' copies of it, even if equal work has a result.
 pub(crate) fn start(tx: &mut Tx<'_, '_>, record: &CheckerRecord, work: &SubmissionRecord) -> Result<()> {

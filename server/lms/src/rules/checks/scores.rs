@@ -11,7 +11,7 @@ use lectern_proto::internal::v1::{
 };
 use lectern_proto::v1::{CheckScores, CheckState, PersonRef, TestResult, TotalSource};
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::assignment::points_possible;
 use crate::records::checks::{check, checker, of_attempt, total};
 use crate::records::{effective_attempt, grade, marking, rubric};
@@ -19,9 +19,7 @@ use crate::rules::checks::marks;
 use crate::rules::grading::{self, NewGrade, Report};
 use crate::rules::settle::Cause;
 use crate::rules::{counts, minimum, settle, usage};
-use crate::store::lookup;
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
 
 /// The student's attempt whose grade is being updated.
 pub(crate) struct Work<'a> {

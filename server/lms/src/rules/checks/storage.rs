@@ -3,11 +3,10 @@
 use lectern_proto::internal::v1::{CheckRecord, CheckerRecord, CheckerVersionRecord, SubmissionRecord};
 use lectern_proto::v1::{CheckCounts, CheckState, EventKind};
 
-use crate::access::context::{Audience, Tx};
+use crate::access::prelude::*;
 use crate::records::checks::{check, queue, work};
 use crate::records::submission;
 use crate::rules::checks::bundle;
-use crate::store::prelude::*;
 use crate::store::tables::Key;
 
 /// Stores a check, and moves its queue entry if its position has changed since `before`.

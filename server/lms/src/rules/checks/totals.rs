@@ -4,12 +4,10 @@ use lectern_grading::points;
 use lectern_proto::internal::v1::{AssignmentRecord, CheckRecord, CheckerVersionRecord};
 use lectern_proto::v1::{CheckScores, SetCheckerRequest, TotalSource};
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::assignment::points_possible;
 use crate::records::checks::{checker, total};
 use crate::rules::checks::storage;
-use crate::store::prelude::*;
-use crate::store::{limits, lookup};
 
 /// The total of a checker version, and where it comes from.
 pub(crate) struct Total {

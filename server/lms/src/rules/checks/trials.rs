@@ -9,13 +9,11 @@ use lectern_proto::PUBLIC_TESTS;
 use lectern_proto::internal::v1::{AssignmentRecord, CheckLeaseRecord, CheckerRecord, FileRecord, FileUse};
 use lectern_proto::v1::{CheckLease, CheckState, Checker, EventKind, ReportCheckRequest, Trial};
 
-use crate::access::context::{Audience, Tx, View};
+use crate::access::prelude::*;
 use crate::records::checks::checker;
 use crate::records::checks::queue::{self, Next};
 use crate::records::{assignment, file};
 use crate::rules::checks::{approval, leases};
-use crate::store::lookup;
-use crate::store::prelude::*;
 
 /// The maximum number of queued trials. If the queue is full, the oldest trial is dropped.
 const MAX_WAITING: usize = 200;

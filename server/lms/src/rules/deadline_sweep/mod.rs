@@ -14,11 +14,10 @@ use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, ScheduledRecalculation, ScheduledRecheck};
 use lectern_proto::v1::CourseState;
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::{assignment, assignment_counts, dates, policy, team};
 use crate::rules::settle::{self, batches};
 use crate::rules::{missing, schedule};
-use crate::store::prelude::*;
 
 /// The maximum number of students per batch.
 pub(crate) const BATCH: usize = 250;

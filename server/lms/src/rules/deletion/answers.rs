@@ -19,12 +19,11 @@ use lectern_proto::internal::v1::{IdempotencyRecord, Outcome, RedactionSubjects,
 use lectern_proto::v1::{self, EnrollmentType};
 use prost::Message as _;
 
-use crate::access::context::Tx;
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::rules::schedule;
 use crate::store::ids::is_id;
 use crate::store::keys::ID_BYTES;
-use crate::store::prelude::*;
 use crate::store::refusal::Reason;
 
 /// The number of stored responses that the redaction job reads per batch.

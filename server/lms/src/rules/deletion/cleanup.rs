@@ -7,15 +7,13 @@ use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{AuditRecord, ScheduledCleanup};
 use lectern_proto::v1::CourseState;
 
-use crate::access::context::Tx;
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::retention;
 use crate::rules::deletion::{self, Scope, answers};
 use crate::rules::{disk_purge, schedule};
 use crate::store::limits::IDEMPOTENCY_MS;
-use crate::store::lookup;
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
 
 /// The number of courses or audit entries that one step reads.
 const BATCH: usize = 200;

@@ -14,13 +14,11 @@ use lectern_proto::internal::v1::ScheduledDeletion;
 use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::v1::EventKind;
 
-use crate::access::context::{Audience, Tx};
+use crate::access::prelude::*;
 use crate::rules::audit::Entry;
 use crate::rules::{disk_purge, schedule};
 use crate::store::keys::Parts as _;
-use crate::store::lookup;
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
 
 /// The number of rows and chunks after which one job stops deleting.
 const BATCH: usize = 200;

@@ -8,15 +8,14 @@ use lectern_proto::internal::v1::{
     QuizAttemptRecord, RunQuotaRecord, ScheduledDeletion, SubmissionRecord, TeamSetRecord, UploadRecord,
 };
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::{git_history, submission, team};
 use crate::rules::checks::{public_runs, removal};
 use crate::rules::deletion::threads;
 use crate::rules::rubrics::score;
 use crate::rules::{counts, schedule, stored_files, usage};
+use crate::store::decode;
 use crate::store::keys::{ID_BYTES, Parts as _};
-use crate::store::prelude::*;
-use crate::store::{decode, limits};
 
 /// The offset of the student id in a key of the `Accesses` table. The student id comes after the course, the day and
 /// the reader.

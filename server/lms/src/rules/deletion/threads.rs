@@ -2,10 +2,9 @@
 
 use lectern_proto::internal::v1::{ScheduledDeletion, ThreadMessageRecord, ThreadRecord};
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::rules::deletion::ROWS_PER_READ;
 use crate::rules::{help_queue, usage};
-use crate::store::prelude::*;
 
 /// Deletes the next batch of a thread's messages. If one user's work is being deleted and the thread belongs to someone
 /// else, only erases that user's messages.

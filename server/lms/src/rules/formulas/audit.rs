@@ -3,10 +3,8 @@
 use lectern_grading::results;
 use lectern_proto::v1::GradingPolicy;
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::rules::audit;
-use crate::store::prelude::*;
 
 /// Writes an audit entry for each column that changed, and one if the result table changed.
 pub(crate) fn audit_changes(

@@ -5,11 +5,9 @@ use lectern_grading::results::Occasion;
 use lectern_proto::internal::v1::{BoundName, BoundPair, BoundPlaces, FormulaBindings, GradingPolicyRecord};
 use lectern_proto::v1::EventKind;
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::{Audience, Tx};
+use crate::access::prelude::*;
 use crate::records::outline::StoredOutline;
 use crate::records::policy;
-use crate::store::prelude::*;
 
 /// Stores what a course's formulas refer to, after a formula or an assignment has changed.
 pub(crate) fn bind(tx: &mut Tx<'_, '_>, course_id: &CourseId, occasion: Occasion) -> Result<()> {

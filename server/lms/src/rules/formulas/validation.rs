@@ -12,12 +12,10 @@ use lectern_proto::POINT;
 use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1::{AssignmentSettings, GradingPolicy};
 
-use crate::access::actor::CourseAccess;
+use crate::access::prelude::*;
 use crate::records::admission;
 use crate::records::outline::StoredOutline;
-use crate::store::prelude::*;
 use crate::store::refusal::Refusal;
-use crate::store::validate;
 
 /// The maximum size of a formula in bytes. The parser has a lower limit in characters.
 const MAX_FORMULA_BYTES: usize = 4 * formula::MAX_LENGTH;

@@ -11,14 +11,13 @@
 use lectern_grading::points;
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, Words};
 
-use crate::access::context::{Tx, View};
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::quizzes::attempt;
 use crate::records::{absence, anonymous, assignment, grade, missed_work, policy, submission, team, upload};
 use crate::rules::{audit, deadline_sweep};
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
 
 /// How often to recheck students who are still taking a quiz.
 const QUIZ_RECHECK_MS: i64 = 60_000;

@@ -7,11 +7,10 @@
 use lectern_proto::internal::v1::ScheduledPurge;
 use lectern_proto::internal::v1::schedule_record::What;
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::checks::checker;
 use crate::rules::{schedule, starter_versions, stored_files};
 use crate::store::keys::Parts as _;
-use crate::store::prelude::*;
 
 /// The number of a deleted material's openings that one command deletes.
 pub(crate) const OPENINGS_PER_BATCH: usize = 250;

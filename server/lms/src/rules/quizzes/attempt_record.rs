@@ -3,8 +3,7 @@
 use lectern_proto::internal::v1::QuizAttemptRecord;
 use lectern_proto::v1::EventKind;
 
-use crate::access::context::{Audience, Tx};
-use crate::store::prelude::*;
+use crate::access::prelude::*;
 
 pub(crate) fn put(tx: &mut Tx<'_, '_>, attempt: &QuizAttemptRecord) {
     tx.put(tables::QuizAttempts, (attempt.assignment_id(), attempt.user_id(), attempt.attempt), attempt);

@@ -7,11 +7,10 @@ use std::collections::BTreeMap;
 use lectern_proto::internal::v1::{LearnerRecord, SkillRecord, TopicRecord};
 use lectern_proto::v1::{ItemContent, ItemKind};
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::coursework::push_result;
 use crate::records::mastery::{self, Answer, Fixed, Learner, Practised, Style, UpdateScope};
 use crate::records::quizzes::{bank, beliefs};
-use crate::store::prelude::*;
 
 /// An answer that counts towards a student's mastery.
 pub(crate) struct CountedAnswer {

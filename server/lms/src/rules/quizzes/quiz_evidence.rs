@@ -7,11 +7,9 @@
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, LessonRecord, QuizAttemptRecord};
 use lectern_proto::v1::ItemKind;
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::quizzes::{bank, results, score};
 use crate::rules::quizzes::learning::{self, CountedAnswer};
-use crate::store::lookup;
-use crate::store::prelude::*;
 
 /// The maximum number of pending mastery updates that one command applies.
 const MAX_LESSONS_APPLIED: usize = 5;

@@ -4,10 +4,9 @@ use std::collections::BTreeSet;
 
 use lectern_proto::internal::v1::{AttemptQuestionRecord, QuizRecord};
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::quizzes::attempt;
 use crate::records::quizzes::quiz::Pools;
-use crate::store::prelude::*;
 
 /// Reserves the questions of an attempt that is starting, because it keeps them even if the quiz or the question bank
 /// changes later.

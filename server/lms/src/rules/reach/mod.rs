@@ -12,16 +12,14 @@ use lectern_proto::v1::ItemPools;
 use lectern_proto::v1::method_rules::{Reach, Role};
 use prost::Message as _;
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::Tx;
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::quizzes::reserved_items::ReservedItems;
 use crate::records::{assignment, audience, policy, team};
+use crate::store::decode;
 use crate::store::keys::ID_BYTES;
 use crate::store::overlay::Layer;
-use crate::store::prelude::*;
 use crate::store::refusal::Failure;
-use crate::store::{decode, limits, lookup};
 
 /// Whose coursework a row is, and which ids its key starts with.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -15,8 +15,8 @@ use prost::{DecodeError, Message};
 use crate::records::checks::{self, public_run, work};
 use crate::records::submission;
 use crate::rules::checks::trials;
+use crate::store::StoreError;
 use crate::store::prelude::*;
-use crate::store::{StoreError, lookup};
 
 /// A response that echoes texts from its request `Q`.
 pub(crate) trait SharesTexts<Q>: Message + Default {

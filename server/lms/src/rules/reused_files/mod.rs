@@ -7,10 +7,8 @@ use std::collections::BTreeMap;
 
 use lectern_proto::internal::v1::{UploadChunkRecord, UploadRecord};
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::{file, submission};
-use crate::store::limits;
-use crate::store::prelude::*;
 
 /// Adds the chunks of unchanged files to a submission's new session, and returns the updated session.
 pub(crate) fn add_to(tx: &mut Tx<'_, '_>, mut session: UploadRecord) -> StoreResult<UploadRecord> {

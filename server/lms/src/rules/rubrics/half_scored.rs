@@ -2,15 +2,13 @@
 
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord};
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::{grade, marking};
 use crate::rules::checks::scores;
 use crate::rules::rubrics::marking::keep_feedback;
 use crate::rules::rubrics::score;
 use crate::rules::settle::{self, Cause};
-use crate::store::lookup;
 use crate::store::phrases::{Value, audit_messages};
-use crate::store::prelude::*;
 
 /// Takes the total from a grade whose rubric is no longer complete. Returns true if that removed the grade.
 ///

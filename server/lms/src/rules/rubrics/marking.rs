@@ -2,10 +2,9 @@
 
 use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, MarkingRecord};
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::{grade, marking, team};
 use crate::rules::rubrics::score;
-use crate::store::prelude::*;
 
 /// Copies a grade's feedback to its marking, because the grade is no longer the rubric's total.
 pub(crate) fn keep_feedback(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, grade: &GradeRecord) -> Result<()> {

@@ -6,14 +6,13 @@ use lectern_proto::internal::v1::{
 };
 use lectern_proto::v1::{Criterion, PersonRef, Scoring};
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::effective_attempt;
 use crate::records::origin::Origin;
 use crate::rules::grading::{self, NewGrade, Report};
 use crate::rules::settle::Cause;
 use crate::rules::{counts, settle, usage};
 use crate::store::phrases::Value;
-use crate::store::prelude::*;
 
 /// Returns the mark for a criterion, or `None` if it is unscored or was cleared.
 pub(crate) fn mark_of<'m>(marking: &'m MarkingRecord, criterion: &str) -> Option<&'m MarkRecord> {

@@ -3,15 +3,14 @@
 use lectern_grading::points;
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord, ScheduledRescore};
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::assignment::points_possible;
 use crate::records::origin::Origin;
 use crate::records::{anonymous, grade};
 use crate::rules::grading::Report;
 use crate::rules::rubrics::rescoring;
 use crate::rules::settle::{self, Cause};
-use crate::store::prelude::*;
-use crate::store::{limits, lookup, paging};
+use crate::store::paging;
 
 /// A typed grade, and its score out of the new points.
 pub(crate) struct Scaled {

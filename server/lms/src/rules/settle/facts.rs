@@ -14,7 +14,7 @@ use lectern_proto::internal::v1::{
 };
 use lectern_proto::v1::{ChosenBy, GradingPolicy, KeepScore};
 
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::allowances::Book;
 use crate::records::assignment::{self, points_possible};
 use crate::records::checks::{checker, of_attempt, share, unscored};
@@ -27,9 +27,8 @@ use crate::rules::missing::{self, Verdict};
 use crate::rules::settle::Cause;
 use crate::rules::settle::kept::Occasion;
 use crate::rules::{minimum, waiver};
-use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
+use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
 /// The event that starts the recalculation of a student's grade.
 pub(super) enum Trigger<'a> {

@@ -25,10 +25,9 @@ mod write;
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord, ScheduledRecalculation};
 use lectern_proto::v1::ScoreStep;
 
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::records::gradebook_rows::Row;
 use crate::records::{curves, grade};
-use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{StoreExt, tables};
 

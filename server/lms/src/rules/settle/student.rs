@@ -4,13 +4,12 @@ use lectern_grading::derive::{self, Bank, Outcome, Score, Work};
 use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1::{ScoreStep, ScoreStepKind};
 
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::gradebook_rows::{Cell, Row};
 use crate::records::retention;
 use crate::rules::settle::facts::{Facts, Reading, Rules, Trigger};
 use crate::rules::settle::kept::{Keeper, Occasion};
 use crate::rules::settle::team_limits::TeamLimits;
-use crate::store::prelude::*;
 use crate::store::refusal::Result;
 
 /// A student's work on the assignments being recalculated, plus any other work that draws on the same late days.

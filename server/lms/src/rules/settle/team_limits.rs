@@ -10,13 +10,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use lectern_grading::derive::{self, Bank, Work};
 use lectern_proto::internal::v1::ScheduledRecalculation;
 
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::gradebook_rows::Row;
 use crate::records::{assignment, late_rules, policy, team};
 use crate::rules::settle::facts::{Facts, Reading, Rules, Trigger};
-use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{Order, Store, StoreExt, limits, tables};
+use crate::store::{Order, Store, StoreExt, tables};
 
 /// A late team submission that is charged to every member's allowance. Sorts in the order in which attempts are
 /// charged, oldest first.

@@ -9,7 +9,7 @@ use lectern_proto::internal::v1::{
 };
 use lectern_proto::v1::{EventKind, ResultsWhen};
 
-use crate::access::context::{Audience, Tx};
+use crate::access::prelude::*;
 use crate::records::gradebook_rows::Cell;
 use crate::records::origin::Origin;
 use crate::records::quizzes::quiz;
@@ -23,10 +23,9 @@ use crate::rules::{
     checks, counts, deadline_sweep, grade_review, gradebook_cells, missing, resubmissions, stored_files, usage,
 };
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::tables::Table;
-use crate::store::{Order, StoreResult, decode, lookup, tables};
+use crate::store::{Order, StoreResult, decode, tables};
 
 /// Stores a grade without recalculating it, and updates the grading counts and the gradebook. If the score changed, the
 /// caller is responsible for the recalculation. A person's score stays unless `cause` may replace it.

@@ -11,8 +11,7 @@ use std::sync::LazyLock;
 use prost::{Message, Name};
 use prost_reflect::{DescriptorPool, DynamicMessage, FieldDescriptor, Kind, ReflectMessage as _, Value};
 
-use crate::access::context::Tx;
-use crate::store::prelude::*;
+use crate::access::prelude::*;
 
 static POOL: LazyLock<DescriptorPool> =
     LazyLock::new(|| DescriptorPool::decode(lectern_proto::DESCRIPTORS).expect("the build wrote the descriptors"));

@@ -15,9 +15,7 @@
 
 use lectern_proto::internal::v1::{CourseRecord, FileRecord, FileUse, UploadPurpose, UploadRecord, UsageRecord};
 
-use crate::access::context::Tx;
-use crate::store::limits;
-use crate::store::prelude::*;
+use crate::access::prelude::*;
 
 /// Reserves quota for a new upload session.
 ///

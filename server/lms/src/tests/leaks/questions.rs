@@ -3,7 +3,7 @@
 use lectern_proto::v1;
 use prost::Message;
 
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::fixture::HOUR_MS;
 use crate::requests::admin::{accounts, auth, codes, gates, links, own_records, retention, ssh_keys, terms, tutors};
 use crate::requests::course::{calendar, course_base, courses, home, materials, search};
@@ -19,7 +19,6 @@ use crate::requests::people::{enrollments, join_codes, sections, teams};
 use crate::requests::quizzes::proctoring;
 use crate::requests::results::{course_grade, gradebook, grading_policy, registrar, statistics};
 use crate::requests::{checks, quizzes};
-use crate::store::prelude::*;
 use crate::store::refusal;
 use crate::tests::leaks::COURSE;
 use crate::tests::leaks::scene::Scene;

@@ -3,13 +3,11 @@
 use lectern_proto::internal::v1::{CourseRecord, SkillRecord, TopicPracticeRecord};
 
 use super::{Day, Family, PracticeTopic, PracticeTopics};
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::coursework::Coursework;
 use crate::records::mastery;
 use crate::records::quizzes::bank;
 use crate::records::quizzes::reserved_items::ReservedItems;
-use crate::store::limits;
-use crate::store::prelude::*;
 
 /// An assignment result below this percentage moves its topics ahead.
 const POOR_PERCENT: u32 = 60;

@@ -5,11 +5,9 @@ use std::sync::Arc;
 
 use lectern_proto::internal::v1::{CourseRecord, ItemRecord};
 
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::quizzes::bank;
 use crate::records::quizzes::reserved_items::ReservedItems;
-use crate::store::limits;
-use crate::store::prelude::*;
 
 pub(crate) struct PracticeTopic {
     /// Empty for the questions that have no topic.

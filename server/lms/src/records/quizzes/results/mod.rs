@@ -14,12 +14,9 @@ use lectern_proto::internal::v1::{
 };
 use lectern_proto::v1::{self, ItemContent, ItemKind, QuestionResult, ResultsWhen};
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::quizzes::{attempt, bank, quiz, regrade, score, time, written};
 use crate::records::{assignment, grade};
-use crate::store::lookup;
-use crate::store::prelude::*;
 
 /// The parts of an attempt that the caller may see.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -6,11 +6,10 @@ use lectern_proto::fingerprint::{Fingerprint, Quotes};
 use lectern_proto::internal::v1::CourseRecord;
 use lectern_proto::v1::{ItemContent, ItemKind};
 
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::quizzes::bank;
 use crate::records::quizzes::reserved_items::ReservedItems;
-use crate::store::prelude::*;
-use crate::store::{limits, paging};
+use crate::store::paging;
 
 /// The answers that the tutor must not reveal at the moment.
 #[derive(Debug, Default)]

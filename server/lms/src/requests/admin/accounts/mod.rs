@@ -11,9 +11,8 @@ use lectern_proto::v1::{
     UserState,
 };
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::{Audience, Tx, View};
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::{account, link};
 use crate::requests::admin::{auth, identities};
 use crate::requests::people::enrollments;
@@ -21,10 +20,9 @@ use crate::rules::audit::Entry;
 use crate::rules::unknown_fields;
 use crate::store::lookup::{self, CLUSTER_KEY};
 use crate::store::paging::{self, PageRequest};
+use crate::store::phrases;
 use crate::store::phrases::{Value, audit_messages, names};
-use crate::store::prelude::*;
 use crate::store::refusal::Failure;
-use crate::store::{phrases, validate};
 
 /// The lifetime of the first administrator's code, in milliseconds: 30 days.
 const BOOTSTRAP_CODE_LIFETIME_MS: i64 = 30 * 24 * 60 * 60 * 1000;

@@ -19,7 +19,7 @@ use lectern_proto::v1::{
 };
 
 use crate::access::actor::Actor;
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::records::account::{self, state_label};
 use crate::requests::admin::{accounts, gates, identities, ssh_keys};
 use crate::requests::people::enrollments;
@@ -27,9 +27,7 @@ use crate::rules::audit::Entry;
 use crate::rules::schedule;
 use crate::store::hex::{from_hex, to_hex};
 use crate::store::paging::{self, PageRequest};
-use crate::store::prelude::*;
 use crate::store::tables::Key;
-use crate::store::{limits, lookup, validate};
 
 /// The length of a token id or a code hash.
 pub(crate) const HASH_BYTES: usize = 32;

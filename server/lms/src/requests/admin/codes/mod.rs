@@ -10,16 +10,14 @@ use lectern_proto::v1::{
     IssueCodesResponse, IssuedCode, User, UserState,
 };
 
-use crate::access::actor::{Actor, CourseAccess};
-use crate::access::context::{Tx, View};
+use crate::access::actor::Actor;
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::account::{self, state_label};
 use crate::records::link;
 use crate::requests::admin::accounts;
 use crate::requests::admin::auth::{HASH_BYTES, require_lifetime};
 use crate::rules::audit::Entry;
-use crate::store::lookup;
-use crate::store::prelude::*;
 
 /// Stores the hashes of new one-time codes. An active account keeps its password until the code is used.
 ///

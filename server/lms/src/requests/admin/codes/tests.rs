@@ -5,7 +5,6 @@ use lectern_proto::v1::{
 };
 
 use super::*;
-use crate::access::context::Audience;
 use crate::fixture::{ADMIN, DAY_MS, RunResult, cs101, sample};
 use crate::testing::World;
 

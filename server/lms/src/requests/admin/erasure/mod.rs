@@ -15,16 +15,15 @@ use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{AuditRecord, ScheduledErasure, Words};
 use lectern_proto::v1::{self, UserState};
 
-use crate::access::context::Tx;
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::account;
 use crate::requests::admin::{accounts, identities};
 use crate::rules::deletion::{self, Scope};
 use crate::rules::{audit, disk_purge, schedule, usage};
 use crate::store::keys::{NO_ID, Parts as _};
+use crate::store::phrases;
 use crate::store::phrases::{audit_messages, names};
-use crate::store::prelude::*;
-use crate::store::{limits, phrases, validate};
 
 /// The number of audit entries processed in one batch.
 const BATCH_SIZE: usize = 200;

@@ -2,7 +2,6 @@ use lectern_proto::POINT;
 
 use super::*;
 use crate::fixture::{ADMIN, Class, RunResult, on, sample};
-use crate::store::lookup;
 
 fn erase(class: &mut Class, who: &str, user: &str) -> RunResult<v1::User> {
     let request = v1::EraseUserRequest { user: user.into(), reason: "asked for it".into(), with_work: false };

@@ -17,15 +17,13 @@ use lectern_proto::internal::v1::{Identity, SignInWithClaims, UserRecord};
 use lectern_proto::v1::{SignInResponse, User, UserState};
 
 use crate::access::actor::Actor;
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::account::{self, state_label};
 use crate::records::link;
 use crate::requests::admin::{accounts, auth};
 use crate::requests::people::enrollments;
 use crate::rules::audit::Entry;
 use crate::store::phrases::{Value, audit_messages};
-use crate::store::prelude::*;
-use crate::store::validate;
 
 /// Signs in a person whom a provider has verified. Their first sign-in links the account to the provider, and also
 /// activates an invited account.

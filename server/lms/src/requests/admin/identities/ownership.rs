@@ -8,9 +8,8 @@ use lectern_proto::likeness::{self, Likeness};
 use lectern_proto::v1::User;
 
 use super::matching;
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::{account, link};
-use crate::store::prelude::*;
 
 /// How long an administrator's link by username counts as a confirmation. Later, the username may have been reused.
 const CONFIRMATION_MS: i64 = 90 * 24 * 60 * 60 * 1000;

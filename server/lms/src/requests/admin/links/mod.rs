@@ -6,14 +6,12 @@
 use lectern_proto::internal::v1::{Identity, UserRecord};
 use lectern_proto::v1::{self, UserState};
 
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::records::{account, link};
 use crate::requests::admin::{accounts, identities};
 use crate::rules::audit::Entry;
 use crate::store::hex::to_hex;
 use crate::store::paging::{self, PageRequest};
-use crate::store::prelude::*;
-use crate::store::validate;
 
 /// The number of accounts that one command reads. All nodes must use the same number, because it affects the result of
 /// applying a Raft log entry.

@@ -11,13 +11,12 @@ use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, ThreadRecord};
 use lectern_proto::v1::{self, CourseState};
 use prost::Message as _;
 
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::access::{cases, enrollment};
 use crate::records::team;
 use crate::store::hex::{from_hex, to_hex};
 use crate::store::keys::{ID_BYTES, NO_ID, Parts as _};
 use crate::store::paging::{self, PAGE_BYTES};
-use crate::store::prelude::*;
 
 /// The maximum number of rows scanned for one page.
 const SCANNED_ROWS: usize = 20_000;

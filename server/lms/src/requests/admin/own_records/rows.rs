@@ -10,14 +10,12 @@ use lectern_proto::v1::{self, ChosenBy, CourseState};
 
 use super::fields::Record;
 use super::{Owner, Scope, Source, is_hidden_case};
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::{
     anonymous, assignment, effective_attempt, file, git_history, grade, help_queue, line_comments, submission, team,
 };
 use crate::store::decode;
 use crate::store::keys::ID_BYTES;
-use crate::store::prelude::*;
 
 /// The offset of the student's id in a key of the `Accesses` table. It follows the course id, the day, and the id of
 /// the staff member who read the student's work.

@@ -3,16 +3,14 @@
 use lectern_proto::internal::v1::{CourseRecord, CourseRetentionRecord, PurgeDisks, RetentionRecord, Words};
 use lectern_proto::v1::{self, EventKind, Notification, NotificationKind};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Audience, Tx, View};
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::gradebook_rows::Row;
 use crate::records::{account, retention, submission};
 use crate::rules::audit::Entry;
 use crate::rules::{disk_purge, retention as watching, usage};
+use crate::store::paging;
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
-use crate::store::{limits, paging};
 
 /// The maximum number of threads per course that a deletion preview counts.
 const MAX_THREADS: usize = 100_000;

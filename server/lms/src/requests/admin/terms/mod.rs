@@ -6,13 +6,11 @@
 use lectern_proto::internal::v1::{TermRecord, Words};
 use lectern_proto::v1::{self, EventKind};
 
-use crate::access::context::{Audience, Tx, View};
+use crate::access::prelude::*;
 use crate::records::{dates, term};
 use crate::rules::audit;
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{Value, audit_messages};
-use crate::store::prelude::*;
-use crate::store::{limits, validate};
 
 /// Creates a term. Only administrators can call this.
 pub(crate) fn create_term(tx: &mut Tx<'_, '_>, request: &v1::CreateTermRequest) -> Result<v1::CreateTermResponse> {

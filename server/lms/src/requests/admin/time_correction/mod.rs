@@ -8,14 +8,12 @@
 use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{AssignmentRecord, CorrectTime, ScheduledTimeMark, SubmissionRecord};
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::{assignment, dates, submission};
 use crate::rules::checks::leases;
 use crate::rules::{audit, deadline_sweep, full_disks, missing, outage, schedule, settle};
 use crate::store::keys::Parts as _;
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
-use crate::store::{limits, lookup};
 
 const SUBMISSIONS_PER_BATCH: usize = 500;
 const COURSES_PER_BATCH: usize = 10;

@@ -6,15 +6,13 @@
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord};
 use lectern_proto::v1::{self, CalendarDate, CourseState, DateKind, OverrideSettings};
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::{assignment, audience, submission};
 use crate::requests::course::materials::paginate;
 use crate::store::keys::Parts as _;
 use crate::store::paging::{self, PageRequest};
-use crate::store::prelude::*;
 
 /// The maximum number of courses in a user's calendar. The most recent courses are used.
 const MAX_COURSES: usize = 100;

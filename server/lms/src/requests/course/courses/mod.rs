@@ -14,8 +14,7 @@ use lectern_proto::v1::{
     UpdateCourseRequest, UpdateCourseResponse,
 };
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Audience, Tx, View};
+use crate::access::prelude::*;
 use crate::records::retention::is_deleted;
 use crate::records::section_view::SectionView;
 use crate::records::{account, assignment, document, final_grade, term};
@@ -25,11 +24,10 @@ use crate::rules::audit::Entry;
 use crate::rules::deletion::{self, Scope};
 use crate::rules::quizzes::closing;
 use crate::rules::{deadline_sweep, formulas, grade_review, missing, preview, purge, retention, settle, usage};
+use crate::store::decode;
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{Value, audit_messages, names};
-use crate::store::prelude::*;
 use crate::store::refusal::check_revision;
-use crate::store::{decode, limits, lookup, validate};
 
 /// The maximum grace period after a due date: one day.
 const MAX_GRACE_SECONDS: u32 = 24 * 60 * 60;

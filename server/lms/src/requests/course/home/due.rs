@@ -5,8 +5,7 @@ use std::ops::RangeInclusive;
 use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1;
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::assignment::{self, points_possible};
 use crate::records::course_totals::Ledger;
 use crate::records::dates::{self, EffectiveDates};
@@ -15,7 +14,6 @@ use crate::records::quizzes::{attempt, quiz};
 use crate::records::{attempt_lock, submission};
 use crate::requests::checks::summary;
 use crate::requests::coursework::drafts;
-use crate::store::prelude::*;
 
 const MAX_DUE: usize = 20;
 

@@ -9,9 +9,9 @@ use lectern_proto::unread::{MAX_ITEMS as MAX_UNREAD, keep_newest};
 use lectern_proto::v1::{self, HomeCourse};
 
 use self::standing::{Standing, Unread};
-use crate::access::actor::CourseAccess;
-use crate::access::context::{Event, View};
+use crate::access::context::Event;
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::course_totals::Ledger;
 use crate::records::quizzes::practice;
 use crate::records::section_view::SectionView;
@@ -20,7 +20,6 @@ use crate::requests::deadlines::late_work;
 use crate::requests::grading::regrades;
 use crate::requests::messages::{announcements, help_queue, notifications, threads};
 use crate::requests::people::invitations;
-use crate::store::prelude::*;
 use crate::store::refusal::Failure;
 
 /// The maximum number of courses to show. The most recent ones are kept.

@@ -10,8 +10,7 @@ use lectern_proto::v1::{self, CourseState};
 use prost::Message;
 
 use super::{MAX_GRADES, MAX_UNREAD, due};
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::assignment::{self, points_possible};
 use crate::records::course_totals::{self, Ledger};
 use crate::records::{grade, late_work};
@@ -19,7 +18,6 @@ use crate::requests::messages::announcements;
 use crate::requests::messages::notifications::{self, fresh};
 use crate::store::keys::Parts as _;
 use crate::store::memo::{self, Memo};
-use crate::store::prelude::*;
 
 /// The newest unread items of one kind, and how many there are in all.
 pub(super) struct Unread {

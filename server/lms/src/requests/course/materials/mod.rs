@@ -14,20 +14,18 @@ use std::collections::BTreeMap;
 use lectern_proto::internal::v1::{CourseRecord, FileRecord, FileUse, MaterialRecord, ModuleRecord};
 use lectern_proto::v1::{self, EventKind, MaterialKind};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Audience, Tx, View};
+use crate::access::prelude::*;
 use crate::records::former_students::FormerStudents;
 use crate::records::section_view::SectionView;
 use crate::records::{dates, document};
 use crate::requests::coursework::{files, uploads};
 use crate::rules::{purge, schedule, stored_files};
 use crate::store::hex::to_hex;
+use crate::store::ids;
 use crate::store::keys::Parts as _;
 use crate::store::paging::PageRequest;
-use crate::store::prelude::*;
 use crate::store::refusal::{Failure, check_revision};
 use crate::store::tables::{Keyed, Prefix};
-use crate::store::{ids, limits, validate};
 
 pub use openings::list_openings;
 pub(crate) use openings::mark_opened;

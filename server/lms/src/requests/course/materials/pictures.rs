@@ -13,16 +13,14 @@ use lectern_proto::v1::MaterialKind;
 use prost::Message as _;
 
 use super::released_with_module;
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::quizzes::reserved_items::ReservedItems;
 use crate::records::quizzes::{bank, results};
 use crate::records::{assignment, document, file};
 use crate::requests::messages::announcements;
 use crate::store::keys::Parts as _;
 use crate::store::memo::{self, Memo};
-use crate::store::prelude::*;
-use crate::store::{limits, paging};
+use crate::store::paging;
 
 /// For how long a picture that a student could see stays visible to them without a new look at the clock.
 const REUSE_MS: i64 = 10_000;

@@ -16,17 +16,16 @@ use lectern_documents::markdown::without_comments;
 use lectern_proto::internal::v1::{FileRecord, ThreadMessageRecord};
 use lectern_proto::v1::{self, CourseState, MaterialKind, SearchKind, ThreadVisibility};
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::{Event, View};
+use crate::access::context::Event;
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::{assignment, extension};
 use crate::requests::course::materials;
 use crate::requests::messages::{announcements, threads};
 use crate::store::hex::to_hex;
 use crate::store::ids::is_id;
-use crate::store::prelude::*;
 use crate::store::refusal::Failure;
-use crate::store::{decode, lookup, paging};
+use crate::store::{decode, paging};
 
 /// The maximum number of a user's courses to search. The latest courses are used.
 const MAX_COURSES: usize = 200;

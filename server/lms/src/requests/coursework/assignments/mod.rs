@@ -16,8 +16,7 @@ use lectern_proto::MAX_ATTACHMENT_NOTES;
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, FileUse, Words};
 use lectern_proto::v1::{self, EventKind, SubmissionType};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Audience, Tx, View};
+use crate::access::prelude::*;
 use crate::access::sections;
 use crate::records::assignment_settings::{accepts_type, check_settings, format_dates, takes_folders};
 use crate::records::audience::{self, Headcount};
@@ -41,9 +40,7 @@ use crate::rules::{
 };
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{Value, audit_messages};
-use crate::store::prelude::*;
 use crate::store::refusal::check_revision;
-use crate::store::{limits, validate};
 
 /// Creates an assignment, which can be published or unpublished.
 pub(crate) fn create_assignment(

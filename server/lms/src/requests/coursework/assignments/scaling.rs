@@ -5,12 +5,11 @@ use lectern_proto::v1;
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::grade_rule::How;
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::assignment::points_possible;
 use crate::requests::grading::bulk;
 use crate::requests::grading::recalculation::catch_up;
 use crate::rules::settle::batches::{self, Consent};
-use crate::store::prelude::*;
 
 /// Returns the bulk change that `update` asks for, or `None` if there is nothing to scale.
 pub(crate) fn request(

@@ -4,8 +4,7 @@ use lectern_proto::internal::v1::{AssignmentRecord, CheckInRecord, RoomCodeRecor
 use lectern_proto::v1::{self, EventKind};
 
 use super::{admits_guests, assists_in, can_attend, host_section, is_absence, open_meeting, record, room};
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Audience, Tx, View};
+use crate::access::prelude::*;
 use crate::access::{enrollment, sections};
 use crate::records::assignment::{self, points_possible};
 use crate::records::missed_work::MeetingTimes;
@@ -13,7 +12,6 @@ use crate::records::{dates, effective_attempt, extension, grade};
 use crate::rules::audit;
 use crate::store::keys::NO_ID;
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
 use crate::store::tables::Prefix;
 
 /// How long a code works by default. A short lifetime makes it harder to share the code with absent students.

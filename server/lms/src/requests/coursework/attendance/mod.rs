@@ -12,8 +12,7 @@ mod codes;
 use lectern_proto::internal::v1::{AssignmentRecord, CheckInRecord, EnrollmentRecord, GradeRecord};
 use lectern_proto::v1::{self, EventKind, Presence};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Audience, Tx, View};
+use crate::access::prelude::*;
 use crate::access::{enrollment, sections};
 use crate::records::assignment::{self, points_possible};
 use crate::records::missed_work::MeetingTimes;
@@ -25,8 +24,6 @@ use crate::rules::settle::Cause;
 use crate::rules::{audit, counts, settle, waiver};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
-use crate::store::{limits, lookup};
 
 pub(crate) use codes::{check_in, close_room_code, open_room_code};
 

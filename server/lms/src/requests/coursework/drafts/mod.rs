@@ -10,15 +10,12 @@
 use lectern_proto::internal::v1::{DraftHeadRecord, DraftRevisionRecord};
 use lectern_proto::v1::{self, EventKind};
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::{Audience, Tx, View};
+use crate::access::prelude::*;
 use crate::records::{assignment, team};
 use crate::rules::quizzes::exams;
 use crate::rules::{team_work, usage};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::names;
-use crate::store::prelude::*;
-use crate::store::{limits, lookup, validate};
 
 /// Saves a revision of the caller's draft.
 pub(crate) fn save_draft(tx: &mut Tx<'_, '_>, request: &v1::SaveDraftRequest) -> Result<v1::SaveDraftResponse> {

@@ -5,12 +5,10 @@ use lectern_proto::internal::v1::{AssignmentRecord, SubmissionRecord};
 use lectern_proto::v1;
 use prost::Message as _;
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::records::{anonymous, assignment, file, git_history, starter, submission, team};
 use crate::rules::starter_versions;
 use crate::store::paging::PAGE_BYTES;
-use crate::store::prelude::*;
 
 /// Returns a page of a student's attempts, newest first, and the versions of the starter files. A page ends early at an
 /// attempt that has git packs.

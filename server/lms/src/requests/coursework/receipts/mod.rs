@@ -12,13 +12,11 @@
 use lectern_proto::internal::v1::{ReceiptKeyRecord, SetReceiptKey, SubmissionRecord};
 use lectern_proto::v1;
 
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::records::{anonymous, receipt_key};
 use crate::requests::coursework::attempts;
 use crate::rules::audit;
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
-use crate::store::{lookup, validate};
 
 /// The maximum number of stored keys. Clients that verify receipts download all of them.
 const MAX_KEYS: usize = 500;

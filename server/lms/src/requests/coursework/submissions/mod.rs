@@ -20,8 +20,7 @@ use std::sync::{Arc, LazyLock};
 use lectern_proto::internal::v1::{AssignmentRecord, FileUse, PledgeRecord, SubmissionRecord, UploadPurpose};
 use lectern_proto::v1::{self, AssignmentSettings, EventKind, FileDeclaration, SubmissionType};
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::{Audience, Tx};
+use crate::access::prelude::*;
 use crate::records::assignment_settings::{accepts_type, max_file_bytes, max_text_bytes, takes_folders};
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::earn_back::Window;
@@ -31,8 +30,6 @@ use crate::requests::deadlines::late_work;
 use crate::rules::new_attempt::Work;
 use crate::rules::{late_cost, missing, pushes, reused_files, stored_files, team_work, usage};
 use crate::store::phrases::names;
-use crate::store::prelude::*;
-use crate::store::{limits, validate};
 
 pub(crate) use by_staff::submit_for_student;
 

@@ -18,13 +18,10 @@ use lectern_proto::internal::v1::{CourseRecord, UploadChunkRecord, UploadPurpose
 use lectern_proto::v1::{self, FileDeclaration};
 use prost::bytes::Bytes;
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::records::file_tree::{chaining_value, chunk_count, chunk_length};
 use crate::records::{dates, file, file_names, upload};
 use crate::rules::{schedule, stored_files, usage};
-use crate::store::limits;
-use crate::store::prelude::*;
 use crate::store::refusal::Failure;
 
 pub(crate) struct NewSession<'a> {

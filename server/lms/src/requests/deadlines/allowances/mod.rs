@@ -4,16 +4,13 @@
 use lectern_proto::internal::v1::EnrollmentRecord;
 use lectern_proto::v1::{self, Allowance, EventKind, PersonRef};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Audience, Tx, View};
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::allowances::{self, Book};
 use crate::records::late_settings::{self, MAX_UNITS};
 use crate::records::policy;
 use crate::rules::{audit, settle};
 use crate::store::paging::{self, PageRequest};
-use crate::store::prelude::*;
-use crate::store::{lookup, validate};
 
 /// Lists the allowances of the students whom the caller can see.
 pub fn list_allowances(view: &View<'_>, request: &v1::ListAllowancesRequest) -> Result<v1::ListAllowancesResponse> {

@@ -11,9 +11,8 @@ use lectern_grading::late_text;
 use lectern_proto::internal::v1::{AssignmentRecord, ExtensionPaymentRecord, TimeRequestRecord};
 use lectern_proto::v1::{self, Allowance, EventKind, ExtensionRule, GradingPolicy, TimeRequestState};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Audience, Tx, View};
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::allowances::{self, Book};
 use crate::records::{
     assignment, attempt_lock, dates, extension, late_rules, late_settings, late_terms, policy, time_request,
@@ -21,9 +20,7 @@ use crate::records::{
 use crate::requests::deadlines::postponing;
 use crate::rules::{audit, settle};
 use crate::store::paging::{self, PageRequest};
-use crate::store::prelude::*;
 use crate::store::tables::Key;
-use crate::store::{lookup, validate};
 
 /// The maximum size of a student's reason or an instructor's answer.
 const MAX_TEXT_BYTES: usize = 2_000;

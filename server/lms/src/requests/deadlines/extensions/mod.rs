@@ -14,18 +14,16 @@ use std::collections::BTreeSet;
 use lectern_proto::internal::v1::{AssignmentRecord, OverrideRecord, SectionRecord, Words};
 use lectern_proto::v1::{self, EventKind, OverriddenDate, OverrideSettings, PersonRef};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Audience, Tx, View};
+use crate::access::prelude::*;
 use crate::access::{enrollment, sections};
 use crate::records::quizzes::quiz;
 use crate::records::{anonymous, assignment, attempt_lock, dates, extension};
 use crate::rules::quizzes::closing;
 use crate::rules::{audit, deadline_sweep, gradebook_cells, missing, schedule, settle, timed, unknown_fields};
 use crate::store::paging::{self, PageRequest};
+use crate::store::phrases;
 use crate::store::phrases::{Value, audit_messages, names};
-use crate::store::prelude::*;
 use crate::store::refusal::check_revision;
-use crate::store::{lookup, phrases, validate};
 
 /// The maximum number of attempts that an override may add.
 const MAX_EXTRA_ATTEMPTS: u32 = 1_000;

@@ -4,16 +4,14 @@
 use lectern_proto::internal::v1::{AssignmentRecord, ExtensionRequestRecord, FileUse, SubmissionRecord, Words};
 use lectern_proto::v1::{self, Counted, EventKind, ExtensionState};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Audience, Tx, View};
+use crate::access::prelude::*;
 use crate::records::{anonymous, assignment, effective_attempt, git_history, lateness, submission, team_dates};
 use crate::requests::coursework::submissions;
 use crate::rules::new_attempt::Work;
 use crate::rules::{anonymity, audit, counts, pushes, stored_files, team_work, usage};
+use crate::store::decode;
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::names;
-use crate::store::prelude::*;
-use crate::store::{decode, limits, lookup, validate};
 
 /// Creates a pending late-work request for work that was sent after the assignment closed.
 pub(crate) fn create_request(

@@ -4,12 +4,9 @@ use lectern_proto::internal::v1::{AssignmentRecord, EnrollmentRecord};
 use lectern_proto::v1::{MissedDate, MissedDateKind};
 
 use super::DateChange;
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::{anonymous, assignment, dates, effective_attempt, extension, late_work, lateness};
-use crate::store::lookup;
-use crate::store::prelude::*;
 
 const MAX_MISSED: usize = 10_000;
 

@@ -21,9 +21,8 @@ use lectern_proto::internal::v1::{
 use lectern_proto::v1::{self, MovedDates, OutageExtension, OverriddenDate};
 use prost::Message as _;
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Tx, View};
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::assignment;
 use crate::requests::coursework::assignments;
 use crate::requests::deadlines::extensions;
@@ -32,8 +31,6 @@ use crate::store::hex::to_hex;
 use crate::store::keys::NO_ID;
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
-use crate::store::{lookup, validate};
 use period::Period;
 
 /// The maximum extra time for one outage (four weeks).

@@ -6,10 +6,9 @@ use lectern_proto::internal::v1::{OutageExtensionRecord, OutageRecord, Words};
 use lectern_proto::v1::OutageExtension;
 
 use super::MAX_HISTORY;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::dates::{self, OUTAGE_CREDIT_MS};
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
 
 /// The longest period that an instructor can state (four weeks).
 const MAX_STATED_MS: i64 = 28 * 24 * 60 * 60 * 1000;

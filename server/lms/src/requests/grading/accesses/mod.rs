@@ -8,12 +8,10 @@
 use lectern_proto::internal::v1::AccessRecord;
 use lectern_proto::v1::{self, NotedAccess};
 
-use crate::access::actor::Role;
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::records::{account, anonymous};
 use crate::store::paging::{self, PageRequest};
-use crate::store::prelude::*;
-use crate::store::{decode, ids, limits, lookup};
+use crate::store::{decode, ids};
 
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 

@@ -5,8 +5,7 @@ use std::collections::BTreeMap;
 use lectern_proto::internal::v1::{AssignmentRecord, BulkChangeRecord, CourseRecord, GradeRecord, MarkingRecord};
 use lectern_proto::v1::ClearScores;
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::records::origin::Origin;
 use crate::records::quizzes::quiz;
 use crate::records::{anonymous, effective_attempt, grade, marking, team};
@@ -15,9 +14,7 @@ use crate::rules::checks::scores;
 use crate::rules::rubrics::{self, score};
 use crate::rules::settle::{self, Cause};
 use crate::rules::{calculated_score, counts, saved_grades, waiver};
-use crate::store::limits;
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
 
 pub(super) fn plan(view: &View<'_>, access: CourseAccess, assignment: &str, request: &ClearScores) -> Result<Plan> {
     let assignment = find_assignment(view.store, &access, assignment)?;

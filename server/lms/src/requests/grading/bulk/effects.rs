@@ -5,11 +5,10 @@
 
 use lectern_proto::v1::GradeChange;
 
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::anonymous;
 use crate::requests::grading::bulk::{Plan, apply_plan};
 use crate::rules::preview;
-use crate::store::prelude::*;
 
 /// Corrects and completes `rows`, which start with one row for each of the plan's changes.
 pub(super) fn play(view: &View<'_>, plan: Plan, rows: &mut Vec<GradeChange>) -> Result<()> {

@@ -5,16 +5,14 @@ use std::collections::BTreeMap;
 use lectern_proto::internal::v1::{AssignmentRecord, BulkGradeRecord};
 use lectern_proto::v1;
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::{Tx, View};
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::anonymous;
 use crate::records::gradebook_rows::Row;
 use crate::requests::deadlines::extensions;
 use crate::requests::grading::bulk::{Plan, check_change_limit, find_assignment};
+use crate::store::phrases;
 use crate::store::phrases::rows;
-use crate::store::prelude::*;
-use crate::store::{lookup, phrases};
 
 /// The planned changes, by assignment id and user id.
 pub(crate) type Excuses = BTreeMap<(String, String), Excuse>;

@@ -3,11 +3,9 @@
 use lectern_proto::internal::v1::BulkChangeRecord;
 use lectern_proto::v1;
 
-use crate::access::actor::Role;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::store::paging::{self, PageRequest};
-use crate::store::prelude::*;
-use crate::store::{lookup, phrases};
+use crate::store::phrases;
 
 /// Lists a course's recent bulk changes, newest first. Requires staff.
 pub fn list_grade_changes(

@@ -26,11 +26,8 @@ use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1;
 use lectern_proto::v1::change_grades_request::What;
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::records::{grade, late_terms};
-use crate::store::prelude::*;
-use crate::store::validate;
 
 pub use history::list_grade_changes;
 pub use notes::list_score_notes;

@@ -4,8 +4,7 @@ use lectern_grading::points;
 use lectern_proto::internal::v1::{AssignmentRecord, CurvesRecord, GradeRecord};
 use lectern_proto::v1::{self, ScoreNoteKind};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::assignment::points_possible;
 use crate::records::gradebook_rows::Row;
 use crate::records::origin::Origin;
@@ -14,9 +13,8 @@ use crate::records::{anonymous, curves, earn_back, former_students, grade, marki
 use crate::requests::grading::bulk::{Plan, find_assignment};
 use crate::requests::grading::regrades::GrantedRegrade;
 use crate::rules::{calculated_score, settle};
+use crate::store::paging;
 use crate::store::phrases::{self, rows};
-use crate::store::prelude::*;
-use crate::store::{limits, paging};
 
 /// Lists the notes on an assignment's scores, or on one student's. Requires staff.
 pub fn list_score_notes(view: &View<'_>, request: &v1::ListScoreNotesRequest) -> Result<v1::ListScoreNotesResponse> {

@@ -4,9 +4,8 @@ use lectern_proto::internal::v1::{AssignmentRecord, BulkChangeRecord, CurvesReco
 use lectern_proto::v1::PersonRef;
 
 use super::excuses;
-use crate::access::actor::CourseAccess;
+use crate::access::prelude::*;
 use crate::records::{anonymous, grade};
-use crate::store::prelude::*;
 
 /// A planned change to one grade.
 pub(crate) struct Change {

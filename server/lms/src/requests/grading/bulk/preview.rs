@@ -5,12 +5,11 @@ use lectern_proto::v1;
 use lectern_proto::v1::change_grades_request::What;
 
 use super::{Change, Plan, build_plan, count, effects, excuses, notes};
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::grade;
 use crate::requests::grading::recalculation::catch_up;
+use crate::store::phrases;
 use crate::store::phrases::rows;
-use crate::store::prelude::*;
-use crate::store::{lookup, phrases};
 
 /// The error for a stale preview lists at most this many recently changed grades.
 const MAX_LISTED_CONFLICTS: usize = 5;

@@ -5,18 +5,16 @@ use lectern_grading::points;
 use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, Words};
 use lectern_proto::v1::{GradeRule, grade_rule::How};
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::access::{enrollment, sections};
 use crate::records::assignment::points_possible;
 use crate::records::{absence, anonymous, curves, grade, missed_work, submission};
 use crate::requests::grading::bulk::curves::{like_class, new_curve, plan_scaling};
 use crate::requests::grading::bulk::{Change, NewGrade, Plan, find_assignment};
 use crate::rules::settle::{self, Cause};
+use crate::store::paging;
 use crate::store::phrases;
 use crate::store::phrases::{Value, audit_messages, names};
-use crate::store::prelude::*;
-use crate::store::{limits, paging, validate};
 
 /// The name of a rule in the audit trail.
 pub(super) const ACTION: &str = "grade.adjust";

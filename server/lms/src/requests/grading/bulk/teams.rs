@@ -11,12 +11,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::access::context::View;
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::{anonymous, curves, grade, team};
 use crate::requests::grading::bulk::{NewGrade, Plan, SkippedGrade, rule};
 use crate::store::phrases::rows;
-use crate::store::prelude::*;
 
 /// Marks a planned grade as individual if it differs from a teammate's. Teammates without a planned change are added to
 /// `Plan::skipped`.

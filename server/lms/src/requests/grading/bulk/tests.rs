@@ -5,10 +5,8 @@ use lectern_proto::{
     v1::{ChangeGradesRequest, ChangeGradesResponse, GradeRule, grade_rule::How},
 };
 
-use crate::access::context::Audience;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on, sample};
 use crate::records::anonymous;
-use crate::store::limits;
 use crate::store::refusal::Reason;
 
 use super::*;

@@ -8,8 +8,7 @@ use lectern_proto::internal::v1::{
     AssignmentRecord, BulkChangeRecord, BulkGradeRecord, CourseRecord, GradeRecord, MarkRecord, Words,
 };
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::records::assignment::points_possible;
 use crate::records::origin::Origin;
 use crate::records::{anonymous, grade, marking, team};
@@ -17,9 +16,8 @@ use crate::requests::grading::bulk::{Change, MAX_CHANGES, NewGrade, Plan, clear,
 use crate::rules::rubrics::typed_scores;
 use crate::rules::settle::Cause;
 use crate::rules::{calculated_score, saved_grades, settle};
+use crate::store::decode;
 use crate::store::phrases::{Value, audit_messages, rows};
-use crate::store::prelude::*;
-use crate::store::{decode, lookup};
 
 pub(crate) fn plan(view: &View<'_>, access: CourseAccess, change_id: &str) -> Result<Plan> {
     let course_id = access.course.id().to_owned();

@@ -6,7 +6,7 @@ use lectern_proto::internal::v1::{AssignmentRecord, BulkChangeRecord, GradeRecor
 use lectern_proto::v1::EventKind;
 
 use super::{Change, MAX_CHANGES, NewGrade, Plan, UNDO_HISTORY_LEN, clear, count, curves, excuses, rule};
-use crate::access::context::{Audience, Tx};
+use crate::access::prelude::*;
 use crate::records::gradebook_rows::Row;
 use crate::records::{self, assignment, effective_attempt, grade, team};
 use crate::rules::checks::scores;
@@ -15,7 +15,6 @@ use crate::rules::settle::{Cause, batches};
 use crate::rules::{anonymity, audit, counts, earlier_attempts, saved_grades, settle, team_files, usage, waiver};
 use crate::store::phrases;
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
 
 /// Applies the plan and returns the id of the new bulk change.
 pub(super) fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan, reason: &str) -> Result<String> {

@@ -5,15 +5,13 @@ use std::collections::BTreeSet;
 use lectern_proto::internal::v1::{AssignmentRecord, FileRecord, FileUse, GradeRecord};
 use lectern_proto::v1::{self, FileDeclaration, FileRef};
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::records::section_view::SectionView;
 use crate::records::{file, grade};
 use crate::requests::coursework::uploads;
 use crate::rules::settle::{self, Cause};
 use crate::rules::stored_files;
-use crate::store::prelude::*;
-use crate::store::{StoreError, lookup};
+use crate::store::StoreError;
 
 /// Returns true if both lists have the same file names and digests, in any order.
 pub(super) fn are_same(wanted: &[FileDeclaration], current: &[FileRef]) -> bool {

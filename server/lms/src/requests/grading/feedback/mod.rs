@@ -10,17 +10,14 @@ use std::collections::BTreeSet;
 use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, RowProblem};
 use lectern_proto::v1;
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::records::{anonymous, curves, grade};
 use crate::requests::grading::grades;
 use crate::rules::feedback::Feedback;
 use crate::rules::settle::Cause;
 use crate::rules::typed_score::TypedScore;
 use crate::rules::{preview, settle, team_files};
-use crate::store::prelude::*;
 use crate::store::refusal::{Failure, Refusal, bad_row};
-use crate::store::{limits, validate};
 
 pub(crate) use files::{is_visible_to_staff, is_visible_to_student};
 

@@ -9,9 +9,8 @@ use std::collections::BTreeMap;
 use lectern_proto::internal::v1::{AssignmentRecord, GraderShareRecord};
 use lectern_proto::v1::EventKind;
 
-use crate::access::context::{Audience, Tx};
+use crate::access::prelude::*;
 use crate::requests::grading::graders::shares::Shares;
-use crate::store::prelude::*;
 
 /// The number of students that a grader has on an assignment, and when the latest ones were assigned.
 pub(crate) struct AssignedStudents {

@@ -6,13 +6,11 @@ use lectern_grading::Statistics;
 use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1;
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::View;
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::{assignment, audience, grade};
 use crate::requests::grading::graders::shares;
-use crate::store::prelude::*;
-use crate::store::{limits, lookup, paging};
+use crate::store::paging;
 
 /// Returns each grader's progress on an assignment. Only staff can read it.
 pub fn get_grading_progress(

@@ -20,14 +20,12 @@ pub(crate) mod posting;
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, Words};
 use lectern_proto::v1;
 
-use crate::access::actor::Role;
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::records::assignment::points_possible;
 use crate::records::{anonymous, grade, late_terms};
 use crate::rules::team_grades::{self, TeamGrade};
 use crate::rules::typed_score::Meaning;
 use crate::rules::{settle, waiver};
-use crate::store::prelude::*;
 
 pub use my_grades::list_my_grades;
 pub(crate) use posting::post_grades;

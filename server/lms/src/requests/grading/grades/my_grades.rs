@@ -4,8 +4,7 @@ use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1::{self, WorkflowState};
 use prost::Message;
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::assignment::{self, points_possible};
 use crate::records::course_totals::{self, Ledger};
 use crate::records::{dates, earn_back, effective_attempt, final_grade, grade, group, late_work};
@@ -13,7 +12,6 @@ use crate::rules::{late_cost, what_if};
 use crate::store::hex::to_hex;
 use crate::store::keys::Parts as _;
 use crate::store::paging::{self, PageRequest};
-use crate::store::prelude::*;
 
 /// Returns the caller's own grades in a course, with one row per published assignment. Only posted scores are included.
 /// The totals cover all posted grades in the course, regardless of the page.

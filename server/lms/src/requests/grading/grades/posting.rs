@@ -5,16 +5,13 @@ use std::collections::BTreeMap;
 use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, Words};
 use lectern_proto::v1::{self, EventKind};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Audience, Tx, View};
+use crate::access::prelude::*;
 use crate::records::checks::pending;
 use crate::records::grade::{self, gradable_assignment};
 use crate::records::{anonymous, marking};
 use crate::rules::settle::Cause;
 use crate::rules::{anonymity, audit, settle};
-use crate::store::limits;
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
 
 /// The maximum number of grades that one request posts or hides. In a larger course, repeat the request for the rest.
 const MAX_POSTED: usize = 20_000;

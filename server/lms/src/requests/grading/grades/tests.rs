@@ -1,10 +1,7 @@
 use super::*;
-use crate::access::actor::CourseAccess;
-use crate::access::context::Audience;
 use crate::fixture::{Class, HOUR_MS, RunResult, all_pages, cs101, on, sample};
 use crate::records::assignment_counts;
 use crate::records::grade::visible_grade;
-use crate::store::limits;
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{EnrollmentRecord, OutageRecord};

@@ -8,8 +8,7 @@ use lectern_proto::internal::v1::ScheduleRecord;
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::schedule_record::What;
 
-use crate::access::actor::Role;
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::records::recalculation;
 use crate::requests::quizzes::regrade;
 use crate::rules::checks::{outcome, walk};
@@ -17,7 +16,6 @@ use crate::rules::rubrics::rescoring;
 use crate::rules::settle;
 use crate::rules::settle::batches::{self, Consent};
 use crate::rules::{deadline_sweep, preview};
-use crate::store::prelude::*;
 use crate::store::refusal::Failure;
 
 /// The most work that one command takes over, in the units of scheduled jobs. It is about 1,000 grades, because

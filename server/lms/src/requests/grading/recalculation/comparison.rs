@@ -10,7 +10,6 @@ use crate::records::assignment::points_possible;
 use crate::records::course_totals::Ledger;
 use crate::records::gradebook_rows::{Cell, Row};
 use crate::records::{anonymous, final_grade, grade};
-use crate::store::lookup;
 use crate::store::prelude::*;
 
 /// A course's grading data, either before or after the previewed rule changes.

@@ -3,12 +3,10 @@
 use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1::{self, ScoreStepKind};
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::gradebook_rows::Row;
 use crate::records::{anonymous, assignment, submission};
 use crate::rules::settle;
-use crate::store::prelude::*;
 
 /// Explains a student's scores. Students get only their own posted scores. While an assignment is graded anonymously,
 /// staff must specify the assignment and identify the student by anonymous number.

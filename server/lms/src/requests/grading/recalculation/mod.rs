@@ -14,15 +14,12 @@ use std::collections::BTreeSet;
 use lectern_proto::internal::v1::ScheduledRecalculation;
 use lectern_proto::v1;
 
-use crate::access::actor::Role;
-use crate::access::context::Tx;
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::grade;
 use crate::rules::audit;
 use crate::rules::settle::batches;
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
-use crate::store::{limits, validate};
 
 pub use explanation::explain_scores;
 pub use prepared_grade::prepare_grade;

@@ -5,11 +5,9 @@ use lectern_proto::v1;
 use lectern_proto::v1::score_write::Request;
 
 use super::score_write;
-use crate::access::actor::Role;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::{assignment, effective_attempt, grade, submission};
 use crate::requests::grading::bulk;
-use crate::store::prelude::*;
 use crate::store::refusal::Failure;
 
 /// Builds and previews the write that changes some parts of a grade. Staff only.

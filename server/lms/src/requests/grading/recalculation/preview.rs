@@ -9,9 +9,8 @@ use lectern_proto::v1;
 use lectern_proto::v1::rule_change::Request;
 
 use super::comparison::Comparison;
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Tx, View};
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::assignment;
 use crate::requests::checks;
 use crate::requests::course::courses;
@@ -30,7 +29,6 @@ use crate::rules::{deadline_sweep, preview};
 use crate::store::decode;
 use crate::store::hex::to_hex;
 use crate::store::paging::PageRequest;
-use crate::store::prelude::*;
 
 /// The number of enrolments per page. Callers can't choose it: with a very small page, the counts of changed scores
 /// would reveal whose anonymously graded score changed.

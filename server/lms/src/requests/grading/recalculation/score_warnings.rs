@@ -3,13 +3,12 @@
 use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord};
 use lectern_proto::v1::{self, ScoreWarningKind as Kind};
 
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::origin::Origin;
 use crate::records::quizzes::{quiz, written};
 use crate::records::{anonymous, curves, effective_attempt, grade, marking, rubric, team};
 use crate::requests::grading::regrades::GrantedRegrade;
 use crate::rules::rubrics::score;
-use crate::store::prelude::*;
 
 /// What a write is meant to do.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]

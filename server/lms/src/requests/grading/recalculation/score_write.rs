@@ -15,9 +15,8 @@ use super::catch_up;
 use super::preview::finish_score_write;
 use super::score_warnings::{Inspector, Purpose};
 use super::surprises;
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Tx, View};
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::anonymous;
 use crate::requests::coursework::{attempts, attendance, submissions};
 use crate::requests::deadlines::late_work;
@@ -26,8 +25,6 @@ use crate::requests::messages::threads;
 use crate::requests::quizzes::proctoring;
 use crate::rules::preview;
 use crate::rules::reach::Permit;
-use crate::store::lookup;
-use crate::store::prelude::*;
 
 /// Lists the scores that a write would replace, hide or lower. Staff only.
 pub fn preview_score_write(

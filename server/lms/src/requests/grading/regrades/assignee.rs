@@ -4,12 +4,9 @@ use lectern_proto::internal::v1::{ThreadRecord, Words};
 use lectern_proto::v1::{EnrollmentState, EnrollmentType};
 
 use super::affected_students;
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::access::sections;
-use crate::store::lookup;
 use crate::store::phrases::{Value, audit_messages};
-use crate::store::prelude::*;
 
 /// Returns the id of a new assignee, which is empty if `name` is. Refuses a user who may not decide the request.
 pub(super) fn by_name(store: &dyn Store, access: &CourseAccess, thread: &ThreadRecord, name: &str) -> Result<String> {

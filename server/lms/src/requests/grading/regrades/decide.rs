@@ -6,14 +6,11 @@ use lectern_proto::v1::{self, RegradeOutcome, ThreadState};
 
 use super::new_score::{self, NewScore};
 use super::{affected_students, assignee, granted, is_active, put_open};
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::records::{assignment, grade};
 use crate::requests::messages::threads;
 use crate::rules::audit;
-use crate::store::lookup;
 use crate::store::phrases::{audit_messages, names};
-use crate::store::prelude::*;
 
 /// Grants or denies a regrade request. Only the assignee or an instructor can decide.
 ///

@@ -22,8 +22,7 @@ mod queries;
 use lectern_proto::internal::v1::{OpenRegradeRecord, RegradeRecord, ThreadRecord};
 use lectern_proto::v1::RegradeOutcome;
 
-use crate::access::context::Tx;
-use crate::store::prelude::*;
+use crate::access::prelude::*;
 
 pub(crate) use decide::{decide_regrade, route_regrade, withdraw};
 pub(crate) use granted::GrantedRegrade;

@@ -4,14 +4,11 @@ use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, RegradeRecord, 
 use lectern_proto::v1::{self, AskedOf, ThreadState, ThreadVisibility};
 
 use super::{affected_students, is_active, put_open};
-use crate::access::actor::CourseAccess;
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::{assignment, dates, grade, team};
 use crate::requests::grading::rubrics;
 use crate::requests::messages::threads;
 use crate::rules::quizzes::exams;
-use crate::store::prelude::*;
-use crate::store::validate;
 
 /// The maximum number of regrade requests per student and assignment. A team's request counts for each member.
 pub(super) const MAX_REQUESTS: usize = 10;

@@ -3,8 +3,7 @@
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord, ThreadRecord};
 use lectern_proto::v1;
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::origin::Origin;
 use crate::records::{curves, grade};
 use crate::requests::grading::{grades, rubrics};
@@ -12,7 +11,6 @@ use crate::rules::settle::{self, Cause};
 use crate::rules::team_grades;
 use crate::rules::typed_score::Meaning;
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
 
 /// The score in a decision.
 #[derive(Clone, Copy)]

@@ -4,14 +4,11 @@ use lectern_proto::internal::v1::{RegradeRecord, RegradedMember, ThreadRecord};
 use lectern_proto::v1::{self, PersonRef, RegradeState};
 
 use super::{affected_students, assignee, is_active};
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::assignment::points_possible;
 use crate::records::{earn_back, grade};
 use crate::requests::messages::threads;
-use crate::store::lookup;
 use crate::store::paging::{self, PageRequest};
-use crate::store::prelude::*;
 
 /// The maximum number of open requests to count per course.
 const MAX_COUNTED: usize = 1_000;

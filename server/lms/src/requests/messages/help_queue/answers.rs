@@ -4,16 +4,13 @@ use lectern_proto::hint;
 use lectern_proto::internal::v1::{AssignmentRecord, TestAnswerRecord};
 use lectern_proto::v1::{self, CheckReport, EventKind, TestVisibility};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Audience, Tx, View};
+use crate::access::prelude::*;
 use crate::records::assignment;
 use crate::records::checks::{self, public_run};
 use crate::records::help_queue::answers::{self, MAX_ANSWERS};
 use crate::records::help_queue::{self, Line, work};
 use crate::rules::help_queue as changes;
 use crate::rules::quizzes::exams;
-use crate::store::prelude::*;
-use crate::store::{limits, validate};
 
 /// The same limit as for a hint in `hints.toml`.
 const MAX_ANSWER_CHARS: usize = 1_000;

@@ -4,8 +4,7 @@ use lectern_proto::internal::v1::{AssignmentRecord, ThreadRecord, TicketRecord};
 use lectern_proto::v1::{self, AskedOf, CheckState, ThreadState, ThreadVisibility, TicketState};
 
 use super::{answers, count, named_queue, tickets};
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::records::checks::public_run;
 use crate::records::help_queue::{self, Line, MAX_TICKETS, work};
 use crate::records::quizzes::practice::Day;
@@ -15,9 +14,7 @@ use crate::requests::checks::{get_check, public_runs};
 use crate::requests::messages::threads;
 use crate::rules::help_queue as changes;
 use crate::rules::quizzes::exams;
-use crate::store::prelude::*;
 use crate::store::refusal::Failure;
-use crate::store::{lookup, validate};
 
 /// With this limit, a full queue fits into one response.
 const MAX_QUESTION_BYTES: usize = 2_000;

@@ -14,13 +14,10 @@ use lectern_proto::internal::v1::{HelpQueueRecord, TicketRecord};
 use lectern_proto::v1::{self, TicketState};
 
 use self::tickets::Presenter;
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::records::help_queue::{self, HOUR_MS, Line, MAX_QUEUES, UNDO_MS, work};
 use crate::rules::help_queue as changes;
 use crate::rules::quizzes::exams;
-use crate::store::prelude::*;
-use crate::store::validate;
 
 pub use answers::list_test_answers;
 pub(crate) use answers::set_test_answer;

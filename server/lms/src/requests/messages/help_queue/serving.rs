@@ -9,14 +9,11 @@ use lectern_proto::v1::{self, EnrollmentState, TicketAction, TicketState};
 
 use super::tickets::{self, failure};
 use super::{count, named_queue};
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::Tx;
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::help_queue::{self, Line, work};
 use crate::rules::help_queue as changes;
 use crate::rules::quizzes::exams;
-use crate::store::lookup;
-use crate::store::prelude::*;
 
 /// The tickets that one command takes, and those that it changes on the way.
 #[derive(Default)]

@@ -7,11 +7,9 @@ use lectern_proto::internal::v1::{HelpQueueRecord, TicketRecord};
 use lectern_proto::v1::{self, TicketState};
 
 use super::count;
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::help_queue::{self, HOUR_MS, Line, work};
-use crate::store::prelude::*;
-use crate::store::{lookup, paging};
+use crate::store::paging;
 
 const MAX_COUNTED: usize = 20_000;
 const MAX_LISTED_QUEUES: usize = 200;

@@ -6,13 +6,11 @@ use lectern_proto::internal::v1::{ThreadRecord, TicketRecord};
 use lectern_proto::v1::{self, AskedOf, SharedWork, TicketState};
 
 use super::answers;
-use crate::access::actor::CourseAccess;
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::records::help_queue::{self, Line, work};
 use crate::records::{assignment, file, team};
 use crate::rules::quizzes::exams;
-use crate::store::prelude::*;
-use crate::store::{lookup, paging};
+use crate::store::paging;
 
 /// The maximum number of chats with the tutor that a ticket points to.
 const MAX_CHATS: usize = 5;

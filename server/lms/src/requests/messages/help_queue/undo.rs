@@ -6,11 +6,9 @@ use lectern_proto::internal::v1::{TicketChange, TicketRecord};
 use lectern_proto::v1::{self, TicketState};
 
 use super::tickets;
-use crate::access::actor::Role;
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::help_queue::{self, Line, MAX_TICKETS, UNDO_MS};
 use crate::rules::help_queue as changes;
-use crate::store::prelude::*;
 
 pub(crate) fn undo_ticket_change(
     tx: &mut Tx<'_, '_>,

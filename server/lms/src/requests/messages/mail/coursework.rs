@@ -5,13 +5,12 @@ use lectern_proto::v1::EnrollmentState;
 
 use super::emails::{Batch, Content, Email, TaskContext, Topic, is_within_a_day};
 use crate::access::actor::Actor;
-use crate::access::context::View;
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::gradebook_rows::Row;
 use crate::records::quizzes::attempt;
 use crate::records::{dates, extension, grade, reminder, submission};
 use crate::requests::messages::announcements;
-use crate::store::prelude::*;
 
 /// If an automatic grade changes within this time after a submission, assume that the submission caused the change.
 const OWN_RESULT_MS: i64 = 60 * 60 * 1000;

@@ -7,12 +7,10 @@ use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, EnrollmentReco
 use lectern_proto::v1::{CourseState, MailKind, User};
 
 use super::{coursework, requests, threads};
-use crate::access::actor::CourseAccess;
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::{assignment, dates, mail};
-use crate::store::prelude::*;
 use crate::store::tables::{Key, Keyed};
-use crate::store::{limits, lookup};
 
 /// How long before the due date a reminder is sent.
 const REMINDER_MS: i64 = 24 * 60 * 60 * 1000;

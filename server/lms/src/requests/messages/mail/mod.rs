@@ -8,13 +8,12 @@ mod threads;
 use lectern_proto::internal::v1::{MailPersonRecord, MailingRecord, NoteMail, SentMail};
 use lectern_proto::v1::{self, MailKind};
 
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::records::{account, mail};
 use crate::rules::audit;
+use crate::store::decode;
 use crate::store::keys::time_value;
 use crate::store::paging::{self, PageRequest};
-use crate::store::prelude::*;
-use crate::store::{decode, lookup};
 
 pub use emails::{Email, MailTask, Request, Topic, emails, reminders, tasks};
 

@@ -2,12 +2,10 @@
 
 use lectern_proto::v1::{Notification, NotificationKind};
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::assignment;
 use crate::records::checks::{checker, pending};
 use crate::requests::messages::notifications::about;
-use crate::store::prelude::*;
 
 /// Returns a notification for each checker that has failed checks, results that don't fit its total, or lower scores
 /// that wait for consent. Returns nothing unless the caller is an instructor.

@@ -7,11 +7,8 @@ use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1::{Notification, NotificationKind, TimeRequestState};
 
 use super::about;
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::requests::deadlines::extension_requests;
-use crate::store::limits;
-use crate::store::prelude::*;
 
 /// The maximum number of pending requests to count per course.
 const MAX_COUNTED: usize = 500;

@@ -7,13 +7,11 @@
 use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1::{CourseState, Notification, NotificationKind};
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::{dates, extension, timed};
 use crate::requests::course::materials;
 use crate::requests::messages::notifications::{MAX_AGE_MS, id_prefix};
 use crate::store::keys::time_value;
-use crate::store::prelude::*;
 
 /// Returns the time after which content counts as new for the caller, or `None` if the course has ended for them.
 pub(super) fn since_ms(view: &View<'_>, access: &CourseAccess) -> Option<i64> {

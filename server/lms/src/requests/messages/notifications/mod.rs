@@ -14,9 +14,8 @@ mod restores;
 use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1::{self, EventKind, ExtensionState, Notification, NotificationKind};
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::{Audience, Tx, View};
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::assignment::{self, points_possible};
 use crate::records::{dates, extension, grade, policy, reminder};
 use crate::requests::admin::retention;
@@ -24,9 +23,7 @@ use crate::requests::grading::graders;
 use crate::requests::messages::{announcements, threads};
 use crate::store::hex::to_hex;
 use crate::store::keys::{Parts as _, time_value};
-use crate::store::lookup;
 use crate::store::paging::PageRequest;
-use crate::store::prelude::*;
 
 /// Notifications expire after this time (four weeks).
 pub const MAX_AGE_MS: i64 = 28 * 24 * 60 * 60 * 1000;

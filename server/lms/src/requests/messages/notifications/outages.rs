@@ -5,12 +5,10 @@ use lectern_proto::outage::RESTORE_CREDIT_MS;
 use lectern_proto::v1::{Notification, NotificationKind};
 
 use super::{MAX_AGE_MS, about, fresh, id_prefix};
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::dates::{self, OUTAGE_CREDIT_MS};
 use crate::records::{assignment, extension, timed};
 use crate::requests::deadlines::outages::touched::{self, TouchedDates};
-use crate::store::prelude::*;
 
 /// Returns a notification for each period after which the caller, as an instructor, could extend dates.
 pub(super) fn for_instructor(view: &View<'_>, access: &CourseAccess) -> Result<Vec<Notification>> {

@@ -5,12 +5,10 @@ use lectern_proto::outage::{RESTORE_CREDIT_MS, moved_deadline};
 use lectern_proto::v1::{Notification, NotificationKind, OverrideSettings, RestoreNotice};
 
 use super::{fresh, id_prefix};
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::quizzes::quiz::is_quiz;
 use crate::records::{assignment, dates, extension};
 use crate::store::memo;
-use crate::store::prelude::*;
 
 /// How many of the newest outages are searched for restores.
 const MAX_OUTAGES: usize = 100;

@@ -10,12 +10,10 @@ use lectern_proto::v1;
 
 use super::exam_guard::ExamGuard;
 use super::{decode_mark, is_only_for_asker, may_see_with, moderation, newest_threads, waits_for_staff};
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::store::keys::Parts as _;
 use crate::store::memo::{self, Memo};
 use crate::store::prefix_end;
-use crate::store::prelude::*;
 
 /// Only this many of a course's newest threads are counted.
 const MAX_COUNTED_THREADS: usize = 1_000;

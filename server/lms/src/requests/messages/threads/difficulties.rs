@@ -7,13 +7,11 @@ use lectern_proto::internal::v1::{AssignmentRecord, ThreadMessageRecord};
 use lectern_proto::v1::{self, AskedOf, ThreadState, ThreadVisibility, TutorConfidence, TutorEnd};
 
 use super::{may_see, to_proto};
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::View;
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::assignment;
 use crate::records::checks::parse_attempt_key;
 use crate::requests::quizzes::get_topic_map;
-use crate::store::prelude::*;
 
 const DEFAULT_DAYS: u32 = 7;
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;

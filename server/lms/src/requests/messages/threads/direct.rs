@@ -9,11 +9,8 @@ use lectern_proto::internal::v1::ThreadRecord;
 use lectern_proto::v1::{self, ThreadState, ThreadVisibility};
 
 use super::{add_message, charge_quota, check_message, visible_assignment};
-use crate::access::actor::Role;
-use crate::access::context::Tx;
 use crate::access::enrollment;
-use crate::store::prelude::*;
-use crate::store::validate;
+use crate::access::prelude::*;
 
 const MAX_STUDENTS: usize = 1_000;
 /// The most text that one message stores, counting each student's copy.

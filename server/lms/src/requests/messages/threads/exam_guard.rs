@@ -10,14 +10,11 @@ use std::collections::BTreeSet;
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, ThreadRecord};
 use lectern_proto::v1::{self, AskedOf, CourseState, ThreadVisibility};
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::{assignment, timed};
 use crate::rules::quizzes::exams::{self, RunningExam};
-use crate::store::lookup;
 use crate::store::memo::{self, Memo};
-use crate::store::prelude::*;
 
 /// What exams hide from one caller in one course. They hide nothing from its staff.
 #[derive(Default)]

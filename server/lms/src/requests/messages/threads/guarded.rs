@@ -11,15 +11,13 @@ use lectern_proto::fingerprint::Quotes;
 use lectern_proto::internal::v1::{CourseRecord, ThreadRecord};
 use lectern_proto::v1;
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::quizzes::right_answers;
 use crate::records::{assignment, audience};
 use crate::requests::messages::threads::check_message;
 use crate::requests::messages::threads::tutor::thread_for_tutor;
 use crate::rules::quizzes::exams;
-use crate::store::prelude::*;
-use crate::store::{limits, lookup, paging};
+use crate::store::paging;
 
 /// The number of most recent messages that are searched for quotes.
 const MAX_SCANNED_MESSAGES: usize = 50;

@@ -35,15 +35,12 @@ use lectern_proto::internal::v1::{AssignmentRecord, ThreadMessageRecord, ThreadR
 use lectern_proto::v1::{self, AskedOf, EventKind, PersonRef, ThreadState, ThreadVisibility};
 
 use self::exam_guard::ExamGuard;
-use crate::access::actor::CourseAccess;
 use crate::access::cases;
-use crate::access::context::{Audience, Tx, View};
+use crate::access::prelude::*;
 use crate::records::{assignment, help_queue};
 use crate::requests::grading::regrades;
 use crate::rules::usage;
 use crate::store::paging::{self, PageRequest};
-use crate::store::prelude::*;
-use crate::store::{limits, lookup, validate};
 
 pub(crate) use counts::{counts, counts_listing};
 pub use difficulties::get_difficulties;

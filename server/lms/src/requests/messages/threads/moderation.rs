@@ -9,13 +9,10 @@
 use lectern_proto::internal::v1::{ThreadMessageRecord, ThreadRecord};
 use lectern_proto::v1::{self, AskedOf, EventKind, ThreadState, ThreadVisibility};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Audience, Tx, View};
+use crate::access::prelude::*;
 use crate::requests::messages::threads::{put_updated, to_proto, tutor, visible_thread};
 use crate::rules::audit;
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
-use crate::store::validate;
 
 /// Hides a message, or unhides it if `request.withdraw` is set.
 pub(crate) fn hide_message(tx: &mut Tx<'_, '_>, request: &v1::HideMessageRequest) -> Result<v1::HideMessageResponse> {

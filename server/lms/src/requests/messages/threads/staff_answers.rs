@@ -6,9 +6,7 @@ use lectern_proto::internal::v1::{ThreadMessageRecord, ThreadRecord};
 use lectern_proto::v1;
 
 use super::exam_guard::ExamGuard;
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
-use crate::store::prelude::*;
+use crate::access::prelude::*;
 
 /// The maximum number of threads to search for answers, starting with the course's newest.
 const MAX_THREADS: usize = 2_000;

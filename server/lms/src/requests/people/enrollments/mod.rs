@@ -18,19 +18,17 @@ use lectern_proto::v1::{
     ListEnrollmentsResponse, UpdateEnrollmentRequest, UpdateEnrollmentResponse,
 };
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Audience, Tx, View};
 use crate::access::enrollment::{self, sections};
+use crate::access::prelude::*;
 use crate::access::sections;
 use crate::records::quizzes::quiz;
 use crate::records::{absence, account, assignment, audience};
 use crate::rules::audit::Entry;
 use crate::rules::quizzes::closing;
 use crate::rules::{counts, deadline_sweep, settle, unknown_fields};
+use crate::store::StoreError;
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{Value, audit_messages};
-use crate::store::prelude::*;
-use crate::store::{StoreError, limits, lookup, validate};
 
 /// Enrols a user in a course, or re-enrols a user who has left it.
 pub(crate) fn enroll(tx: &mut Tx<'_, '_>, request: &EnrollRequest) -> Result<EnrollResponse> {

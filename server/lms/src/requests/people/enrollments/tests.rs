@@ -3,7 +3,6 @@ use lectern_proto::v1::{self, AccountRights, CourseState, CreateUserRequest, Lis
 use super::*;
 use crate::access::enrollment::courses_of;
 use crate::fixture::{Class, RunResult, cs101, on};
-use crate::store::limits;
 use crate::testing::World;
 
 /// Creates the course cs101 with an instructor (ines), a TA (tom) and a student (ada). The user bob and the admin root

@@ -3,12 +3,10 @@
 use lectern_proto::internal::v1::{CourseRecord, EnrollmentRecord};
 use lectern_proto::v1::{self, CourseState, EnrollmentState, EnrollmentType};
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::{Tx, View};
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::requests::people::enrollments;
 use crate::store::phrases::names;
-use crate::store::prelude::*;
 
 pub(crate) fn answer_invitation(
     tx: &mut Tx<'_, '_>,

@@ -8,8 +8,7 @@
 use lectern_proto::internal::v1::{CourseRecord, EnrollmentRecord, JoinByCode, JoinCodeRecord, SetJoinCode, Words};
 use lectern_proto::v1::{self, CourseState, EnrollmentState, EnrollmentType, EventKind};
 
-use crate::access::actor::Role;
-use crate::access::context::{Audience, Tx, View};
+use crate::access::prelude::*;
 use crate::access::{enrollment, sections};
 use crate::records::{account, dates};
 use crate::requests::admin::auth::HASH_BYTES;
@@ -17,9 +16,7 @@ use crate::requests::people::enrollments;
 use crate::rules::audit;
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
 use crate::store::refusal::Refusal;
-use crate::store::{limits, lookup, validate};
 
 /// Creates a join code. Only instructors can do this. The response's `code` is left empty, because only the API layer
 /// knows the code.

@@ -19,9 +19,9 @@ use lectern_proto::v1::{
     ImportUsersRequest, ImportUsersResponse,
 };
 
-use crate::access::actor::{Actor, CourseAccess};
-use crate::access::context::{Audience, Tx, View};
+use crate::access::actor::Actor;
 use crate::access::enrollment::{self, is_active_instructor, is_current};
+use crate::access::prelude::*;
 use crate::access::sections;
 use crate::requests::admin::accounts;
 use crate::requests::people::enrollments;
@@ -31,7 +31,6 @@ use crate::requests::people::sis_users::{self, AccountMatch, PlannedUsers};
 use crate::rules::unknown_fields;
 use crate::store::phrases;
 use crate::store::phrases::{Value, audit_messages, rows};
-use crate::store::prelude::*;
 use crate::store::refusal::bad_row;
 
 /// The file name to show in messages.

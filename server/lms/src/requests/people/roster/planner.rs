@@ -11,9 +11,9 @@ use crate::records::account;
 use crate::requests::people::roster::{Account, Member, PersonKey, PlannedSection};
 use crate::requests::people::sis::Row;
 use crate::requests::people::sis_users::{self, AccountMatch, PlannedUsers, ok_or_record};
+use crate::store::phrases;
 use crate::store::phrases::rows;
 use crate::store::prelude::*;
-use crate::store::{phrases, validate};
 
 /// Validates the rows of `enrollments.csv` and decides what each one changes. Only reads from the store.
 pub(crate) struct Planner<'a> {

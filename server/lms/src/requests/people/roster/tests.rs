@@ -5,7 +5,6 @@ use prost::Message;
 
 use super::*;
 use crate::fixture::cs101;
-use crate::store::lookup;
 use crate::testing::World;
 
 /// Returns a world with the admin root and the course cs101, which has the instructor ines, the TA tom and the student

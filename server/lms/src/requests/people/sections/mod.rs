@@ -6,15 +6,13 @@ use std::collections::BTreeMap;
 use lectern_proto::internal::v1::SectionRecord;
 use lectern_proto::v1::{self, EnrollmentState, EventKind};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Audience, Tx, View};
+use crate::access::prelude::*;
 use crate::access::{enrollment, sections};
 use crate::records::audience;
 use crate::requests::people::enrollments;
 use crate::rules::audit;
-use crate::store::prelude::*;
+use crate::store::paging;
 use crate::store::refusal::Refusal;
-use crate::store::{paging, validate};
 
 /// Lists a course's sections: the default section first, then the others by name. A TA who is limited to some sections
 /// gets only those.

@@ -6,9 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use lectern_proto::internal::v1::{ImportedRow, TeamSetRecord};
 use lectern_proto::v1::{self, ImportAction};
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::{Tx, View};
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::account;
 use crate::records::team::{find_set, team_in_set};
 use crate::requests::people::sis::{self, Column};
@@ -17,9 +16,7 @@ use crate::requests::people::teams::sets::{
     get_or_create_team, move_members, open_for_change, saturating_u32, write_audit,
 };
 use crate::store::phrases::{audit_messages, names, rows};
-use crate::store::prelude::*;
 use crate::store::refusal::{Failure, bad_row};
-use crate::store::validate;
 
 const COLUMNS: &[Column] =
     &[&["team", "group", "team_name", "group_name"], &["user_id"], &["login_id", "user_login_id"]];

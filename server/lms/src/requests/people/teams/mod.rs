@@ -17,9 +17,8 @@ mod unshared;
 
 use lectern_proto::internal::v1::AssignmentRecord;
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::team;
-use crate::store::prelude::*;
 
 pub(crate) use import::import_teams;
 pub use import::preview_teams;

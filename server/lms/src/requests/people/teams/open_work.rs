@@ -8,13 +8,10 @@ use std::collections::BTreeSet;
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord};
 use lectern_proto::v1::OverrideSettings;
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::Tx;
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::{assignment, dates, lateness, team_dates};
 use crate::requests::deadlines::extensions;
-use crate::store::prelude::*;
-use crate::store::{limits, lookup};
 
 /// The work that is not due yet before a change of teams, and the students' dates for it.
 pub(super) struct OpenWork(Vec<(AssignmentRecord, Vec<(UserIdBuf, OverrideSettings)>)>);

@@ -5,9 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use lectern_proto::internal::v1::{AssignmentRecord, TeamJoin, TeamRecord, TeamSetRecord, Words};
 use lectern_proto::v1::{self, EventKind};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Audience, Tx, View};
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::policy;
 use crate::records::quizzes::draw::Draw;
 use crate::records::team::{self, find_set, team, team_in_set, to_proto};
@@ -17,9 +16,7 @@ use crate::rules::quizzes::exams;
 use crate::rules::{audit, deadline_sweep};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{Value, audit_messages, names};
-use crate::store::prelude::*;
 use crate::store::refusal::check_revision;
-use crate::store::{limits, lookup, validate};
 
 /// Creates an empty team set.
 pub(crate) fn create_team_set(

@@ -4,12 +4,9 @@
 use lectern_proto::internal::v1::{AssignmentRecord, TeamRecord};
 use lectern_proto::v1;
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::{assignment, audience, dates, grade, submission, team};
-use crate::store::lookup;
-use crate::store::prelude::*;
 
 /// Returns the assignments that only a part of the caller's team has submitted.
 pub(super) fn of_caller(view: &View<'_>, access: &CourseAccess, set_id: &str) -> Result<Vec<v1::UnsharedWork>> {

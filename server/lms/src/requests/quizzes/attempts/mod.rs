@@ -9,8 +9,7 @@ use std::sync::Arc;
 use lectern_proto::internal::v1::{AssignmentRecord, AttemptQuestionRecord, ItemRecord, QuizAttemptRecord};
 use lectern_proto::v1::{self, EventKind, ItemKind, QuizAttemptState};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Audience, Tx, View};
+use crate::access::prelude::*;
 use crate::records::quizzes::draw::Draw;
 use crate::records::quizzes::quiz::Pools;
 use crate::records::quizzes::{attempt, bank, quiz, results, time};
@@ -18,9 +17,7 @@ use crate::records::submission::resolve_user;
 use crate::records::{admission, dates, late_terms, timed};
 use crate::rules::quizzes::{attempt_record, closing, completion, reserve};
 use crate::rules::{late_cost, starter_versions};
-use crate::store::limits;
 use crate::store::paging::{self, PageRequest};
-use crate::store::prelude::*;
 use crate::store::refusal::{Refusal, check_revision};
 
 /// Starts a new attempt, or resumes the attempt in progress.

@@ -7,16 +7,13 @@ use lectern_proto::internal::v1::{CourseRecord, ItemRecord, ItemVersionRecord};
 use lectern_proto::v1::{self, EventKind, ItemContent, ItemKind};
 use prost::Message;
 
-use crate::access::actor::Role;
-use crate::access::context::{Audience, Tx, View};
+use crate::access::prelude::*;
 use crate::records::assignment;
 use crate::records::quizzes::{bank, regrade};
 use crate::requests::quizzes::content;
 use crate::rules::{audit, unknown_fields, usage};
-use crate::store::limits;
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
 use crate::store::refusal::{Failure, Reason, Refusal, bad_row};
 
 /// Adds questions to the question bank. If any question is invalid, none is added.

@@ -8,10 +8,8 @@ use lectern_proto::internal::v1::{CourseRecord, ItemRecord};
 use lectern_proto::v1::{ItemContent, ItemPools};
 
 use super::end_draft;
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::quizzes::bank;
-use crate::store::limits;
-use crate::store::prelude::*;
 
 /// Validates the variants among the new questions of one request.
 pub(super) struct Families<'a> {

@@ -5,8 +5,7 @@ use lectern_proto::internal::v1::{
 };
 use lectern_proto::v1::{self, ItemContent, PracticeRetry};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::records::mastery::UpdateScope;
 use crate::records::quizzes::draw::Draw;
 use crate::records::quizzes::practice::{Day, Family, Progress};
@@ -16,7 +15,6 @@ use crate::requests::quizzes::content;
 use crate::requests::quizzes::practice::{mistakes, rounds, views};
 use crate::rules::quizzes::learning::{self, CountedAnswer};
 use crate::rules::quizzes::{exams, quiz_evidence};
-use crate::store::prelude::*;
 
 /// What a student who asks for a question gets.
 pub(super) enum Next {

@@ -4,12 +4,11 @@ use std::collections::BTreeMap;
 
 use lectern_proto::internal::v1::{ItemRecord, LearnerRecord};
 
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::coursework::Coursework;
 use crate::records::mastery::{self, Candidate, Fixed, SelectionParams, Skill, Topic};
 use crate::records::quizzes::{bank, beliefs};
 use crate::requests::quizzes::practice::views;
-use crate::store::prelude::*;
 
 /// The maximum number of questions to choose from.
 pub(super) const MAX_OFFERS: usize = 60;

@@ -5,12 +5,10 @@
 use lectern_proto::internal::v1::{AttemptQuestionRecord, MistakeRecord, PracticeRecord};
 use lectern_proto::v1::{self, ItemContent};
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::records::quizzes::practice::Family;
 use crate::records::quizzes::reserved_items::ReservedItems;
 use crate::records::quizzes::{bank, score};
-use crate::store::prelude::*;
 
 const MISTAKES_PER_TOPIC: usize = 3;
 const MAX_ANSWER_BYTES: usize = 100;

@@ -3,13 +3,10 @@
 use lectern_proto::internal::v1::{CourseRecord, ItemRecord};
 use lectern_proto::v1::{self, EventKind, HeldBackItem, ItemKind};
 
-use crate::access::actor::Role;
-use crate::access::context::{Audience, Tx};
+use crate::access::prelude::*;
 use crate::records::quizzes::bank;
 use crate::records::quizzes::reserved_items::ReservedItems;
 use crate::requests::quizzes::bank::end_draft;
-use crate::store::limits;
-use crate::store::prelude::*;
 
 /// Releases questions for practice, or withdraws them. An original takes its variants along.
 pub(crate) fn release_items(

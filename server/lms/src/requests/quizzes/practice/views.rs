@@ -5,8 +5,7 @@ use std::collections::BTreeMap;
 use lectern_proto::internal::v1::{CourseRecord, LearnerRecord, SkillRecord, TopicRecord};
 use lectern_proto::v1::{self, ExplanationStyle, TopicMastery, TopicStanding};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::coursework::Coursework;
 use crate::records::former_students::FormerStudents;
 use crate::records::mastery::{Style, style};
@@ -17,9 +16,7 @@ use crate::records::section_view::SectionView;
 use crate::records::submission::resolve_user;
 use crate::requests::quizzes::practice::rounds;
 use crate::rules::quizzes::learning::{adjust_topic_stats, percent};
-use crate::store::limits;
 use crate::store::paging::{self, PageRequest};
-use crate::store::prelude::*;
 
 /// The maximum number of a course's topics to scan.
 const MAX_TOPICS_SCANNED: usize = 5_000;

@@ -11,8 +11,7 @@ use lectern_proto::internal::v1::{
 };
 use lectern_proto::v1::{self, ExamineeSelection, ExamineeState, QuizAttemptState};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::access::{enrollment, sections};
 use crate::records::quizzes::{attempt, quiz, results, score, time};
 use crate::records::{anonymous, audience, dates, extension, grade, submission, timed};
@@ -20,9 +19,7 @@ use crate::rules::quizzes::{attempt_record, closing, completion};
 use crate::rules::{audit, deadline_sweep};
 use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
 use crate::store::refusal::Refusal;
-use crate::store::{limits, lookup, validate};
 
 /// The maximum time that one command can give to an attempt (one week).
 const MAX_SECONDS: u32 = 7 * 24 * 60 * 60;

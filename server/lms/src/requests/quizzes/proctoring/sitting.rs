@@ -5,10 +5,9 @@
 
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, EnrollmentRecord, QuizAttemptRecord};
 
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::quizzes::attempt;
 use crate::records::{audience, dates, extension};
-use crate::store::prelude::*;
 
 /// The time limit of an attempt, even if the student finished early. Extra time isn't included, because it would join
 /// one sitting to the next.

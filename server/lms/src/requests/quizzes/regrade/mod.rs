@@ -13,17 +13,15 @@ use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, QuizRecord, ScheduledRegrade, Words};
 use lectern_proto::v1::{self, ItemKind, ItemRegrade, RegradeRule};
 
-use crate::access::actor::Role;
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::grade;
 use crate::records::quizzes::{attempt, bank, quiz, written};
 use crate::requests::quizzes::content;
 use crate::rules::quizzes::{attempt_record, completion};
 use crate::rules::settle::{self, Cause};
 use crate::rules::{audit, counts, minimum, schedule};
+use crate::store::phrases;
 use crate::store::phrases::{Value, audit_messages, names};
-use crate::store::prelude::*;
-use crate::store::{limits, lookup, phrases, validate};
 
 /// The maximum number of attempts to rescore in one Raft log entry.
 const BATCH_SIZE: usize = 200;

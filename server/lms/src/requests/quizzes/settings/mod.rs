@@ -6,8 +6,7 @@ use lectern_grading::points;
 use lectern_proto::internal::v1::{AssignmentRecord, QuizRecord, Words};
 use lectern_proto::v1::{self, EventKind, ItemPool, KeepScore, QuizEntry, QuizSettings, ResultsWhen};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Audience, Tx, View};
+use crate::access::prelude::*;
 use crate::records::quizzes::quiz::{self, Pools};
 use crate::records::quizzes::{attempt, bank, time};
 use crate::records::{assignment, dates, extension};
@@ -15,10 +14,9 @@ use crate::requests::coursework::assignments;
 use crate::requests::quizzes::content;
 use crate::rules::quizzes::closing;
 use crate::rules::{audit, settle, unknown_fields};
+use crate::store::phrases;
 use crate::store::phrases::{audit_messages, names};
-use crate::store::prelude::*;
 use crate::store::refusal::check_revision;
-use crate::store::{phrases, validate};
 
 /// The maximum number of questions in one attempt.
 const MAX_QUESTIONS: usize = 200;

@@ -21,13 +21,11 @@ use lectern_proto::internal::v1::{AttemptQuestionRecord, QuizAttemptRecord};
 use lectern_proto::v1;
 
 use self::draws::Draws;
-use crate::access::actor::Role;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::assignment;
 use crate::records::former_students::is_former;
 use crate::records::quizzes::{attempt, bank, quiz, score, written};
-use crate::store::prelude::*;
-use crate::store::{limits, paging};
+use crate::store::paging;
 
 /// The fixed-point value of 1: a perfect correlation, or a score of 100%.
 const ONE: i128 = 10_000;

@@ -5,18 +5,15 @@ use lectern_grading::results::OpenWork;
 use lectern_proto::internal::v1::{AssignmentRecord, CourseGradeRecord, EnrollmentRecord};
 use lectern_proto::v1::{self, CourseState, PersonRef};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::View;
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::admission::{self, Admissions};
 use crate::records::allowances::{self, Account, Book};
 use crate::records::course_totals::Ledger;
 use crate::records::quizzes::attempt;
 use crate::records::{anonymous, assignment, audience, dates, final_grade, forecast, posted_grade, submission};
 use crate::rules::late_cost;
-use crate::store::lookup;
 use crate::store::paging::{self, PageRequest};
-use crate::store::prelude::*;
 
 /// Explains how a student's course grade is calculated. Students can only ask about their own grade, and their
 /// explanation uses only posted scores.

@@ -8,16 +8,14 @@ use lectern_grading::{Percent, scheme};
 use lectern_proto::internal::v1::{FinalGradeRecord, Words};
 use lectern_proto::v1::{self, EventKind};
 
-use crate::access::actor::Role;
-use crate::access::context::{Audience, Tx};
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::final_grade;
 use crate::requests::results::{gradebook, grading_policy};
 use crate::rules::audit;
+use crate::store::phrases;
 use crate::store::phrases::{Value as _, audit_messages};
-use crate::store::prelude::*;
 use crate::store::refusal::check_revision;
-use crate::store::{phrases, validate};
 
 /// The highest allowed override: 1000 %, in hundredths of a percent.
 const MAX_PERCENT: i64 = 100_000;

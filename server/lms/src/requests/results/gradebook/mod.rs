@@ -37,8 +37,7 @@ use lectern_grading::{Percent, contract, points};
 use lectern_proto::internal::v1::{AssignmentRecord, EnrollmentRecord};
 use lectern_proto::v1::{self, CourseTotal, GradebookCell, GradebookColumn, GradebookRow, OverrideSettings, PersonRef};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::access::{enrollment, sections};
 use crate::records::assignment::{self, points_possible};
 use crate::records::course_totals::{self, Ledger};
@@ -49,7 +48,6 @@ use crate::records::{
 };
 use crate::store::hex::from_hex;
 use crate::store::paging::{self, PageRequest};
-use crate::store::prelude::*;
 
 pub use student::get_student;
 

@@ -3,12 +3,11 @@
 use lectern_proto::v1;
 
 use super::Gradebook;
-use crate::access::context::View;
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::anonymous;
 use crate::records::gradebook_rows::Row;
 use crate::requests::people::enrollments;
-use crate::store::prelude::*;
 
 /// Returns a student's enrolment, gradebook row and dates. Hides anonymous work, as the gradebook does.
 pub fn get_student(view: &View<'_>, request: &v1::GetStudentRequest) -> Result<v1::GetStudentResponse> {

@@ -6,16 +6,14 @@ use lectern_grading::{Percent, SchemeError, contract, scheme};
 use lectern_proto::internal::v1::{GradingPolicyRecord, Words};
 use lectern_proto::v1::{self, EventKind, GradingPolicy};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Audience, Tx, View};
+use crate::access::prelude::*;
 use crate::records::course_totals::Ledger;
 use crate::records::{assignment, group, late_settings, lateness, policy};
 use crate::rules::quizzes::closing;
 use crate::rules::{audit, formulas, missing, settle, unknown_fields};
+use crate::store::phrases;
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
 use crate::store::refusal::check_revision;
-use crate::store::{phrases, validate};
 
 /// Returns a course's grading policy and assignment groups. Everyone in the course can read them.
 pub fn get_grading_policy(

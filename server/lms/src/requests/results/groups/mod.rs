@@ -6,15 +6,13 @@
 use lectern_proto::internal::v1::{AssignmentGroupRecord, Words};
 use lectern_proto::v1::{self, AssignmentGroup, AssignmentGroupSettings, EventKind};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Audience, Tx};
+use crate::access::prelude::*;
 use crate::records::{assignment, group, late_settings};
 use crate::rules::quizzes::closing;
 use crate::rules::{audit, formulas, settle, unknown_fields};
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
 use crate::store::refusal::check_revision;
-use crate::store::{limits, lookup, paging, phrases, validate};
+use crate::store::{paging, phrases};
 
 /// A weight of 100 %, in hundredths of a percent.
 const FULL_WEIGHT: u32 = 10_000;

@@ -4,14 +4,11 @@
 use lectern_grading::contract;
 use lectern_proto::v1::{self, GradebookRow};
 
-use crate::access::actor::Role;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::recalculation;
 use crate::requests::results::gradebook::{Gradebook, final_cells, section_names, text_cell, to_csv};
 use crate::store::hex::from_hex;
-use crate::store::limits;
 use crate::store::paging::PageRequest;
-use crate::store::prelude::*;
 
 /// The maximum number of usernames listed in an error.
 const MAX_LISTED_STUDENTS: usize = 10;

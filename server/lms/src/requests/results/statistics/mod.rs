@@ -4,12 +4,9 @@ use lectern_grading::{Percent, Statistics, statistics};
 use lectern_proto::internal::v1::EnrollmentRecord;
 use lectern_proto::v1;
 
-use crate::access::actor::Role;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::{assignment, audience};
 use crate::requests::results::gradebook::Gradebook;
-use crate::store::limits;
-use crate::store::prelude::*;
 
 /// Returns the mean, median, quartiles and histogram of the current students' scores for an assignment. If the request
 /// names no assignment, uses the students' current course grades.

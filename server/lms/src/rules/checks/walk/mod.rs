@@ -9,12 +9,10 @@ use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{AssignmentRecord, CheckWalk, CheckerRecord, CourseRecord, ScheduledCheckWalk};
 use lectern_proto::v1::EventKind;
 
-use crate::access::context::{Audience, Tx};
+use crate::access::prelude::*;
 use crate::records::checks::{checker, parse_attempt_key};
 use crate::rules::checks::{rerun, scores, storage};
 use crate::rules::schedule;
-use crate::store::lookup;
-use crate::store::prelude::*;
 
 /// The maximum number of rows per batch.
 const BATCH: usize = 100;

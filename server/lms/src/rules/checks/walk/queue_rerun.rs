@@ -5,12 +5,10 @@ use lectern_proto::internal::v1::{
     SubmissionRecord,
 };
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::checks::{check, checker, has_ended, of_attempt};
 use crate::records::effective_attempt;
 use crate::rules::checks::{arrival, removal, rerun, storage};
-use crate::store::limits;
-use crate::store::prelude::*;
 
 /// Queues checks of the student's attempts that may count, using the rerun's checker version.
 pub(super) fn visit(

@@ -2,12 +2,11 @@
 
 use lectern_proto::internal::v1::{AssignmentRecord, CheckRecord, CheckedAttemptRecord, CourseRecord};
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::checks::{check, queue};
 use crate::records::grade;
 use crate::rules::checks::{scores, storage};
 use crate::rules::settle;
-use crate::store::prelude::*;
 
 /// Returns an attempt's checks to the queue, and updates the student's grade.
 pub(super) fn visit(

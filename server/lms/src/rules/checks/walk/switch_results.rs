@@ -6,11 +6,9 @@ use lectern_proto::internal::v1::{
 };
 use lectern_proto::v1::{CheckState, EventKind};
 
-use crate::access::context::{Audience, Tx};
+use crate::access::prelude::*;
 use crate::records::checks::check;
 use crate::rules::checks::{rerun_grades, storage};
-use crate::store::limits;
-use crate::store::prelude::*;
 use crate::store::tables::Key;
 
 /// An attempt's state once the rerun is applied or undone.

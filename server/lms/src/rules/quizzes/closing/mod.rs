@@ -17,13 +17,12 @@ use lectern_proto::internal::v1::{
 };
 use lectern_proto::v1::EventKind;
 
-use crate::access::context::{Audience, Tx};
+use crate::access::prelude::*;
 use crate::records::quizzes::{attempt, quiz, time};
 use crate::records::{assignment, timed};
 use crate::rules::quizzes::{attempt_record, completion, exams};
 use crate::rules::schedule;
 use crate::store::keys::{ID_BYTES, Parts as _};
-use crate::store::prelude::*;
 
 /// The maximum number of attempts that one job reschedules.
 const BATCH: usize = 200;

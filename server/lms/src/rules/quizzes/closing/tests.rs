@@ -2,13 +2,12 @@ use lectern_proto::POINT;
 use lectern_proto::internal::v1::Advance;
 use lectern_proto::v1::{self, KeepScore, OverriddenDate, OverrideSettings};
 
-use crate::access::context::Audience;
+use crate::access::prelude::*;
 use crate::fixture::{MINUTE_MS, RunResult, cs101, sample};
 use crate::jobs::ENTRIES_PER_ADVANCE;
 use crate::records::effective_attempt;
 use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, chosen};
 use crate::rules::quizzes::closing::BATCH;
-use crate::store::prelude::*;
 
 #[test]
 fn timeout_submits_saved_answers() {

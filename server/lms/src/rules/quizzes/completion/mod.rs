@@ -15,7 +15,7 @@ use lectern_proto::internal::v1::{
 };
 use lectern_proto::v1::{ItemKind, KeepScore, QuizAttemptState};
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::quizzes::{attempt, quiz, regrade, score, time, written};
 use crate::records::submission::{by_user, text_digest};
 use crate::records::{effective_attempt, grade, timed};
@@ -23,8 +23,6 @@ use crate::rules::new_attempt::add_attempt;
 use crate::rules::quizzes::{attempt_record, exams, quiz_evidence};
 use crate::rules::settle::Cause;
 use crate::rules::{counts, minimum, missing, settle, usage};
-use crate::store::lookup;
-use crate::store::prelude::*;
 
 /// Completes an attempt. The completion time is `ends_at_ms` or the current time, whichever is earlier.
 pub(crate) fn complete(

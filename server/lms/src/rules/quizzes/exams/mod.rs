@@ -9,11 +9,9 @@
 use lectern_proto::internal::v1::{CourseRecord, QuizAttemptRecord};
 use lectern_proto::v1::{CourseState, EnrollmentState, EnrollmentType};
 
-use crate::access::context::Tx;
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::quizzes::attempt::is_in_progress;
-use crate::store::lookup;
-use crate::store::prelude::*;
 
 /// The maximum number of running exams to check per student.
 const MAX_RUNNING: usize = 100;

@@ -10,14 +10,12 @@ use lectern_proto::internal::v1::{
     ScheduledRescore, Words,
 };
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::{anonymous, curves, effective_attempt, grade, rubric};
 use crate::rules::rubrics::{half_scored, score};
 use crate::rules::settle::{Cause, batches};
 use crate::rules::{checks, minimum, schedule};
-use crate::store::lookup;
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
 
 /// The maximum number of markings per batch.
 const BATCH: usize = 200;

@@ -11,9 +11,8 @@ use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{RecalculationRecord, ScheduledRecalculation};
 use lectern_proto::v1::EventKind;
 
-use crate::access::context::{Audience, Tx};
+use crate::access::prelude::*;
 use crate::rules::schedule;
-use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 

@@ -5,12 +5,11 @@ use std::collections::BTreeSet;
 use lectern_proto::internal::v1::{AssignmentRecord, ScheduledRecalculation};
 use lectern_proto::v1::CourseState;
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::allowances;
 use crate::rules::settle::team_limits;
-use crate::store::prelude::*;
 use crate::store::refusal::Result;
-use crate::store::{StoreExt, StoreResult, limits, tables};
+use crate::store::{StoreExt, StoreResult, tables};
 
 /// Queues a recalculation of some assignments. If `students` is `None`, it covers the whole course.
 pub(crate) fn rules_changed(

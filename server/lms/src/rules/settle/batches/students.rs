@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use lectern_proto::internal::v1::{AssignmentRecord, EnrollmentRecord, ScheduledRecalculation};
 use lectern_proto::v1::CourseState;
 
-use crate::access::context::Tx;
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::gradebook_rows::{Cell, Row};
 use crate::records::{anonymous, assignment, dates};
 use crate::rules::rubrics::half_scored;
@@ -14,7 +14,6 @@ use crate::rules::settle::facts::{RuleChange, Rules, Trigger};
 use crate::rules::settle::student::Student;
 use crate::rules::settle::team_limits::TeamLimits;
 use crate::rules::settle::write::{self, Summary};
-use crate::store::prelude::*;
 use crate::store::refusal::Result;
 use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 

@@ -27,7 +27,6 @@ use crate::records::{dates, recalculation};
 use crate::requests::checks::fixture::{CheckFixture, graded, report};
 use crate::requests::grading::rubrics::fixture::{RubricFixture, criteria, criterion};
 use crate::requests::quizzes::fixture::{Exam, chosen, item};
-use crate::store::lookup;
 use crate::store::prelude::*;
 
 /// Returns a class in which Ada and Bob submitted `hw1` a day late, with a deduction of 20 % per day. Both have 90

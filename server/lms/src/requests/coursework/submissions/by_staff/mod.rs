@@ -4,15 +4,12 @@ use lectern_proto::internal::v1::{FileUse, StaffSubmissionRecord, SubmissionReco
 use lectern_proto::v1;
 
 use super::{SubmissionTarget, check_files, check_texts, require_files};
-use crate::access::actor::Role;
-use crate::access::context::Tx;
 use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::{anonymous, dates, grade, submission};
 use crate::requests::coursework::uploads;
 use crate::rules::{anonymity, audit, stored_files, team_work, usage};
 use crate::store::phrases::audit_messages;
-use crate::store::prelude::*;
-use crate::store::validate;
 
 /// Submits work on a student's behalf, as their next attempt. It is tested, graded and checked for similarity like any
 /// other submission.

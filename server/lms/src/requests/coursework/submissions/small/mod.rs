@@ -4,10 +4,9 @@ use lectern_proto::internal::v1::{PledgeRecord, UploadRecord};
 use lectern_proto::v1;
 
 use super::{SubmissionTarget, accept_work, check_texts, require_pledged};
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::requests::coursework::uploads;
 use crate::rules::new_attempt::Work;
-use crate::store::prelude::*;
 
 /// Fulfils a new pledge, which is never stored, with its content.
 pub(super) fn submit(

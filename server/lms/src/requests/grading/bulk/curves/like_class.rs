@@ -2,12 +2,11 @@
 
 use lectern_proto::internal::v1::{CurveRecord, GradeRecord};
 
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::access::{enrollment, sections};
 use crate::records::curves;
 use crate::requests::grading::bulk::Plan;
 use crate::requests::grading::bulk::rule::Student;
-use crate::store::prelude::*;
 
 /// Plans to curve the scores that skip a curve. If the students `are_named`, they also get the curves of the class or
 /// of their section that weren't for them.

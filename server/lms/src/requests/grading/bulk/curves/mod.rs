@@ -13,13 +13,12 @@ use lectern_proto::internal::v1::{
 };
 
 use super::{Change, NewGrade, Plan};
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::records::assignment::points_possible;
 use crate::records::{anonymous, curves, grade};
 use crate::rules;
 use crate::rules::settle::{self, Cause};
-use crate::store::prelude::*;
-use crate::store::{limits, lookup, paging};
+use crate::store::paging;
 
 /// Plans to give the plan's only assignment these curves, and each of its grades the score that follows.
 fn replace(view: &View<'_>, plan: &mut Plan, record: CurvesRecord) -> Result<()> {

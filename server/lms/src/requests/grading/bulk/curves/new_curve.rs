@@ -7,7 +7,7 @@ use lectern_grading::curve::{CENT, Curve, Effect, FixedCurve, Rule};
 use lectern_proto::internal::v1::{AssignmentRecord, CurveRecord};
 use lectern_proto::v1::GradeRule;
 
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::access::sections;
 use crate::records::assignment::points_possible;
 use crate::records::origin::Origin;
@@ -15,7 +15,6 @@ use crate::records::{anonymous, audience, curves, grade};
 use crate::requests::grading::bulk::Plan;
 use crate::requests::grading::bulk::rule::Student;
 use crate::store::phrases::rows;
-use crate::store::prelude::*;
 
 /// Plans a curve for `students`. Returns their mean afterwards, unless they already have the curve or no scores.
 pub(in crate::requests::grading::bulk) fn plan(

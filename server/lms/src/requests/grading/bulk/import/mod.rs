@@ -24,14 +24,12 @@ use std::collections::BTreeMap;
 use lectern_proto::internal::v1::{AssignmentRecord, RowProblem, Words};
 use lectern_proto::v1::{ChangeGradesRequest, PersonRef};
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::{anonymous, assignment};
 use crate::requests::grading::bulk::{Plan, check_change_limit, excuses, find_assignment};
 use crate::requests::people::sis::{self, Line};
 use crate::store::phrases;
 use crate::store::phrases::{audit_messages, names, rows};
-use crate::store::prelude::*;
 use crate::store::refusal::bad_row;
 
 /// The first cell of the Canvas row that lists each assignment's maximum points.

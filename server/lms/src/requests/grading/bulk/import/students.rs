@@ -9,9 +9,9 @@ use crate::records::{account, anonymous};
 use crate::requests::grading::bulk::Plan;
 use crate::requests::people::sis::Line;
 use crate::requests::people::sis_users::ok_or_record;
+use crate::store::ids;
 use crate::store::phrases::rows;
 use crate::store::prelude::*;
-use crate::store::{ids, lookup};
 
 impl Reader<'_> {
     /// Identifies the row's student. On failure, adds an error to `errors` and returns `None`.

@@ -3,14 +3,11 @@
 use lectern_proto::internal::v1::{AssignmentRecord, LineCommentRecord, SubmissionRecord, Words};
 use lectern_proto::v1::{self, EventKind};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Audience, Tx, View};
+use crate::access::prelude::*;
 use crate::records::{anonymous, assignment, line_comments, team};
 use crate::rules::{anonymity, audit, usage};
 use crate::store::phrases::{Value, audit_messages, names};
-use crate::store::prelude::*;
 use crate::store::tables::Key;
-use crate::store::{limits, lookup, validate};
 
 /// The highest line number accepted for a comment on a file.
 const MAX_LINE: u32 = 100_000_000;

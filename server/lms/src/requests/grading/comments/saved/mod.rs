@@ -3,12 +3,9 @@
 use lectern_proto::internal::v1::SavedCommentRecord;
 use lectern_proto::v1;
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::rules::usage;
 use crate::store::phrases::names;
-use crate::store::prelude::*;
-use crate::store::{limits, lookup, validate};
 
 /// The owner under which the comments for all graders are stored.
 const SHARED: &UserId = UserId::NONE;

@@ -6,11 +6,8 @@
 use lectern_proto::internal::v1::{AssignmentRecord, GradingHoldRecord};
 use lectern_proto::v1::{self, EventKind};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Audience, Tx, View};
+use crate::access::prelude::*;
 use crate::records::{anonymous, assignment};
-use crate::store::prelude::*;
-use crate::store::{limits, lookup, validate};
 
 /// The lifetime of a hold that is not renewed.
 const HOLD_MS: i64 = 10 * 60 * 1000;

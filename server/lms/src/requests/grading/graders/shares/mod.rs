@@ -5,14 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use lectern_proto::internal::v1::{AssignmentRecord, EnrollmentRecord};
 use lectern_proto::v1::{self, EventKind};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Audience, Tx, View};
+use crate::access::prelude::*;
 use crate::access::{enrollment, sections};
 use crate::records::{anonymous, assigned_grader, assignment, audience};
 use crate::requests::grading::graders::{notifications, progress};
 use crate::rules::audit;
-use crate::store::prelude::*;
-use crate::store::{limits, lookup, validate};
 
 /// The maximum number of students that one command assigns. In a larger course, repeat the command to assign the rest.
 const MAX_ASSIGNED: usize = 20_000;

@@ -4,12 +4,10 @@ use lectern_grading::points;
 use lectern_proto::internal::v1::{MarkRecord, MarkingRecord, RubricRecord};
 use lectern_proto::v1::{Criterion, MarkChange, Scoring};
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::rules::rubrics::score;
 use crate::store::phrases::names;
-use crate::store::prelude::*;
 use crate::store::refusal::Refusal;
-use crate::store::{limits, lookup, validate};
 
 /// Validates one change and applies it to the marking.
 pub(super) fn apply_change(

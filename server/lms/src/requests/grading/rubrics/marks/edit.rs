@@ -6,8 +6,7 @@ use lectern_proto::v1::{self, EventKind, MarkChange};
 
 use super::criterion::apply_change;
 use super::queries::{is_typed_for, overall_feedback, to_proto};
-use crate::access::actor::CourseAccess;
-use crate::access::context::{Audience, Tx};
+use crate::access::prelude::*;
 use crate::records::quizzes::{quiz, written};
 use crate::records::{effective_attempt, grade, marking, rubric, team};
 use crate::rules::feedback::Feedback;
@@ -16,9 +15,7 @@ use crate::rules::quizzes::completion;
 use crate::rules::rubrics::score;
 use crate::rules::settle::Cause;
 use crate::rules::{anonymity, audit, minimum, waiver};
-use crate::store::prelude::*;
 use crate::store::refusal::check_revision;
-use crate::store::{limits, validate};
 
 /// Applies the request's marks to `student` only, ignoring teammates and `request.user`.
 pub(super) fn mark_one(

@@ -7,12 +7,10 @@ mod queries;
 use lectern_proto::internal::v1::{AssignmentRecord, MarkingRecord};
 use lectern_proto::v1;
 
-use crate::access::actor::Role;
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::quizzes::quiz;
 use crate::records::{anonymous, grade, marking, team};
 use crate::rules::team_grades;
-use crate::store::prelude::*;
 
 use edit::mark_one;
 pub use queries::{criterion_grader, get_marking};

@@ -3,13 +3,11 @@
 use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, MarkingRecord, RubricRecord};
 use lectern_proto::v1::{self, Criterion};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::origin::Origin;
 use crate::records::quizzes::written;
 use crate::records::{assignment, effective_attempt, grade, marking, rubric, submission};
 use crate::rules::rubrics::score;
-use crate::store::prelude::*;
 
 /// Returns an attempt's marks and the student's grade, even if the student submitted nothing. For staff only.
 pub fn get_marking(view: &View<'_>, request: &v1::GetMarkingRequest) -> Result<v1::GetMarkingResponse> {

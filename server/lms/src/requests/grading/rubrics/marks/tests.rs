@@ -5,7 +5,6 @@ use lectern_proto::v1::{MarkChange, OverallChange};
 use super::*;
 use crate::fixture::{cs101, on, sample};
 use crate::requests::grading::rubrics::fixture::{RubricFixture, mark};
-use crate::store::lookup;
 
 fn overall(base_revision: u64, adjustment: i64, feedback: &str) -> v1::SetMarksRequest {
     let adjustment = adjustment * POINT;

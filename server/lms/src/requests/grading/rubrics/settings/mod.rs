@@ -6,17 +6,14 @@ use lectern_grading::points;
 use lectern_proto::internal::v1::{AssignmentRecord, RubricRecord, ScheduledRescore};
 use lectern_proto::v1::{self, Criterion, EventKind};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Audience, Tx, View};
+use crate::access::prelude::*;
 use crate::records::assignment::{self, points_possible};
 use crate::records::quizzes::quiz;
 use crate::records::rubric;
 use crate::rules::rubrics::{rescoring, typed_scores};
 use crate::rules::{audit, unknown_fields};
 use crate::store::phrases::names;
-use crate::store::prelude::*;
 use crate::store::refusal::check_revision;
-use crate::store::validate;
 
 /// Sets an assignment's rubric, updates its points to match, and starts rescoring the existing marks.
 pub(crate) fn set_rubric(tx: &mut Tx<'_, '_>, request: &v1::SetRubricRequest) -> Result<v1::SetRubricResponse> {

@@ -9,13 +9,10 @@
 use lectern_proto::internal::v1::{CourseRecord, ThreadMessageRecord, ThreadRecord};
 use lectern_proto::v1::{self, ThreadState, ThreadVisibility};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::records::assignment;
 use crate::requests::messages::threads::exam_guard::ExamGuard;
 use crate::requests::messages::threads::{add_message, check_message};
-use crate::store::prelude::*;
-use crate::store::{limits, lookup, validate};
 
 /// The message number of the published answer within its thread.
 const ANSWER_NUMBER: u32 = 2;

@@ -13,8 +13,7 @@
 use lectern_proto::internal::v1::{CourseRecord, ThreadMessageRecord, ThreadRecord};
 use lectern_proto::v1::{self, AskedOf, CourseState, ThreadState, ThreadVisibility, TutorAnswer, TutorEnd, TutorMode};
 
-use crate::access::actor::{CourseAccess, Role};
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::requests::messages::threads::moderation::readable_message;
 use crate::requests::messages::threads::{
     MAX_MESSAGES, check_message, last_read, message_to_proto, published, put_updated, read_mark, to_proto,
@@ -22,9 +21,7 @@ use crate::requests::messages::threads::{
 };
 use crate::rules::quizzes::exams;
 use crate::rules::usage;
-use crate::store::prelude::*;
 use crate::store::refusal::check_revision;
-use crate::store::{limits, lookup};
 
 /// The maximum number of passages that one answer can cite.
 const MAX_CITATIONS: usize = 16;

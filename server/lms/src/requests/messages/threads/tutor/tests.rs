@@ -1,7 +1,6 @@
 use lectern_proto::v1::{AccountRights, Citation};
 
 use super::*;
-use crate::access::context::Audience;
 use crate::fixture::{Class, RunResult, cs101, sample};
 
 /// Returns a class in which Ada has asked the tutor `owl`.

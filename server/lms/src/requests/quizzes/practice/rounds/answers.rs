@@ -6,9 +6,8 @@ use lectern_proto::internal::v1::{
 };
 
 use super::is_over;
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::quizzes::practice::{Family, Progress};
-use crate::store::prelude::*;
 
 /// The most misses that are remembered in a topic. The oldest are forgotten first.
 const MAX_MISSES: usize = 30;

@@ -3,12 +3,11 @@
 use lectern_proto::internal::v1::{ItemRecord, MissRecord, PracticeRecord, RoundRecord};
 use lectern_proto::v1::PracticeRetry;
 
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::coursework::Coursework;
 use crate::records::quizzes::draw::Draw;
 use crate::records::quizzes::practice::{Family, Member};
 use crate::requests::quizzes::practice::fit::{self, MAX_OFFERS, Offer};
-use crate::store::prelude::*;
 
 /// The number of other questions between a miss and its return.
 const QUESTIONS_BETWEEN: u32 = 2;

@@ -7,13 +7,12 @@ mod summary;
 use lectern_proto::internal::v1::{CourseRecord, PracticeRecord, RoundRecord, TopicPracticeRecord};
 
 use super::asking::{Next, Pick};
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::mastery;
 use crate::records::quizzes::bank;
 use crate::records::quizzes::draw::Draw;
 use crate::records::quizzes::practice::{Family, PracticeTopic, PracticeTopics, Progress};
 use crate::records::quizzes::reserved_items::ReservedItems;
-use crate::store::prelude::*;
 
 pub(super) use answers::record_answer;
 use choice::Turn;

@@ -4,12 +4,11 @@ use lectern_proto::internal::v1::{AttemptQuestionRecord, CourseRecord, RoundReco
 use lectern_proto::v1;
 
 use super::is_over;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::quizzes::practice::{PracticeTopic, PracticeTopics, Progress};
 use crate::records::quizzes::reserved_items::ReservedItems;
 use crate::records::quizzes::{bank, results};
 use crate::requests::quizzes::practice::views;
-use crate::store::prelude::*;
 
 const MAX_TEXT_BYTES: usize = 400;
 /// After this many bad rounds in a row, another one is not the next step.
