@@ -3,12 +3,11 @@
 
 use lectern_proto::internal::v1::{Advance, ClusterRecord};
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::requests::coursework::receipts;
 use crate::rules::{full_disks, idempotency, outage};
+use crate::store::encode;
 use crate::store::overlay::Overlay;
-use crate::store::refusal::Result;
-use crate::store::{StoreResult, encode, lookup, tables};
 
 /// Stores the cluster time. Called after applying a command that changed the time.
 pub(crate) fn record_time(store: &mut Overlay<'_>, now_ms: i64) -> StoreResult<()> {

@@ -13,8 +13,7 @@ use crate::migrations::rows;
 use crate::store::overlay::Overlay;
 use crate::store::phrases::{self, audit_messages};
 use crate::store::prelude::*;
-use crate::store::tables::{self, Table};
-use crate::store::{Order, Store, StoreExt, StoreResult, encode, ids};
+use crate::store::{encode, ids};
 
 /// The most commands that [`refused_commands`] returns. The audit log has all of them.
 const MAX_LISTED: usize = 20;

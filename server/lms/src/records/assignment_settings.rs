@@ -7,9 +7,8 @@ use lectern_proto::internal::v1::Words;
 use lectern_proto::v1::{AssignmentSettings, SubmissionType, TutorCeiling};
 
 use crate::records::dates;
-use crate::store::phrases::{Value, audit_messages, because, names};
-use crate::store::refusal::{Result, refuse};
-use crate::store::{limits, validate};
+use crate::store::phrases::{Value, audit_messages, names};
+use crate::store::prelude::*;
 
 /// The maximum number of file extensions that an assignment can allow.
 const MAX_EXTENSIONS: usize = 50;

@@ -16,11 +16,9 @@ use lectern_proto::outage::moved_deadline;
 use lectern_proto::v1::{AssignmentSettings, DatesAfterOutage, OverriddenDate, OverrideSettings, SubmissionType};
 
 use crate::records::{extension, late_rules, retention, timed};
-use crate::store::phrases::{Value, because};
+use crate::store::decode;
+use crate::store::phrases::Value;
 use crate::store::prelude::*;
-use crate::store::refusal::{Result, refuse};
-use crate::store::tables::Table;
-use crate::store::{Order, Store, StoreExt, StoreResult, decode, tables};
 
 pub use lectern_proto::outage::OUTAGE_CREDIT_MS;
 

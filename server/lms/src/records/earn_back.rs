@@ -18,9 +18,6 @@ use crate::records::{
     audience, curves, effective_attempt, grade, late_rules, lateness, marking, policy, submission, team,
 };
 use crate::store::memo::{self, Memo};
-use crate::store::refusal::Result;
-use crate::store::tables::{self, Table};
-use crate::store::{Store, StoreExt, StoreResult};
 
 /// Returns the rule by which students can earn back points on an assignment, if it has one.
 pub(crate) fn rule(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<Option<EarnBackRule>> {

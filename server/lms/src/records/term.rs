@@ -2,9 +2,8 @@
 
 use lectern_proto::v1;
 
-use crate::store::phrases::because;
-use crate::store::refusal::{Refusal, Result};
-use crate::store::{Store, StoreExt, StoreResult, limits, tables};
+use crate::store::prelude::*;
+use crate::store::refusal::Refusal;
 
 pub(crate) fn name_key(name: &str) -> String {
     name.to_lowercase()

@@ -2,10 +2,9 @@
 
 use lectern_proto::internal::v1::OutageRecord;
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::dates;
 use crate::rules::quizzes::closing;
-use crate::store::{Order, StoreExt, StoreResult, tables};
 
 /// The maximum number of recent outages to examine after a time correction.
 const MAX_CORRECTED_OUTAGES: usize = 100;

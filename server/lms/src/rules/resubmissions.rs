@@ -18,9 +18,7 @@ use crate::records::gradebook_rows::Row;
 use crate::records::{allowances, curves, grade, submission};
 use crate::rules::settle::{self, Cause};
 use crate::rules::waiver;
-use crate::store::phrases::because;
-use crate::store::refusal::{Result, refuse};
-use crate::store::{Order, Store, StoreExt, StoreResult, paging, tables};
+use crate::store::paging;
 
 /// How a resubmission arrived.
 #[derive(Clone, Copy)]

@@ -4,11 +4,10 @@ use lectern_grading::timed::{check_extension, is_timed};
 use lectern_proto::internal::v1::{AssignmentRecord, Words};
 use lectern_proto::v1::{AssignmentSettings, OverrideSettings};
 
-use crate::access::context::Tx;
+use crate::access::prelude::*;
 use crate::records::{assignment, extension, timed};
 use crate::rules::starter_versions;
-use crate::store::phrases::{self, audit_messages, because};
-use crate::store::refusal::{Result, refuse};
+use crate::store::phrases::{self, audit_messages};
 
 /// Refuses to add or remove the time limit once a student could have read the task or started, and to add one that
 /// doesn't fit the existing extensions.

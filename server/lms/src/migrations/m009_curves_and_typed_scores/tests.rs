@@ -12,7 +12,6 @@ use crate::records::grade;
 use crate::requests::grading::rubrics::fixture::RubricFixture;
 use crate::store::overlay::Overlay;
 use crate::store::prelude::*;
-use crate::store::tables::Table;
 
 fn key(class: &Class, user: &str) -> Vec<u8> {
     let store = &class.world.store;

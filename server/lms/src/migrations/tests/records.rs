@@ -8,9 +8,8 @@ use super::number_field;
 use crate::fixture::{Class, HOUR_MS};
 use crate::records::absence;
 use crate::requests::checks::fixture::{CheckFixture, graded, report};
+use crate::store::encode;
 use crate::store::prelude::*;
-use crate::store::tables::{self, Table};
-use crate::store::{Store, StoreExt, encode};
 
 /// Submits new work for Ada, and reports its score.
 fn test_work(checked: &mut CheckFixture, score: i64, max_score: i64) {

@@ -6,9 +6,8 @@ use lectern_grading::scientific;
 use lectern_proto::v1::{ItemContent, ItemKind, NumericAnswer};
 
 use crate::records::quizzes::score;
-use crate::store::phrases::{because, names};
-use crate::store::refusal::{Result, refuse};
-use crate::store::validate;
+use crate::store::phrases::names;
+use crate::store::prelude::*;
 
 const MAX_PROMPT_BYTES: usize = 16 * 1024;
 /// The maximum size of an option or a feedback text.

@@ -27,8 +27,6 @@ use crate::rules::missing::{self, Verdict};
 use crate::rules::settle::Cause;
 use crate::rules::settle::kept::Occasion;
 use crate::rules::{minimum, waiver};
-use crate::store::refusal::Result;
-use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
 /// The event that starts the recalculation of a student's grade.
 pub(super) enum Trigger<'a> {

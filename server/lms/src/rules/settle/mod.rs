@@ -28,8 +28,6 @@ use lectern_proto::v1::ScoreStep;
 use crate::access::prelude::*;
 use crate::records::gradebook_rows::Row;
 use crate::records::{curves, grade};
-use crate::store::refusal::Result;
-use crate::store::{StoreExt, tables};
 
 pub(crate) use batches::{late_rules_changed, refunds_changed, rules_changed};
 pub(crate) use cause::Cause;

@@ -10,7 +10,6 @@ use crate::records::retention;
 use crate::rules::settle::facts::{Facts, Reading, Rules, Trigger};
 use crate::rules::settle::kept::{Keeper, Occasion};
 use crate::rules::settle::team_limits::TeamLimits;
-use crate::store::refusal::Result;
 
 /// A student's work on the assignments being recalculated, plus any other work that draws on the same late days.
 ///

@@ -14,8 +14,6 @@ use crate::access::prelude::*;
 use crate::records::gradebook_rows::Row;
 use crate::records::{assignment, late_rules, policy, team};
 use crate::rules::settle::facts::{Facts, Reading, Rules, Trigger};
-use crate::store::refusal::Result;
-use crate::store::{Order, Store, StoreExt, tables};
 
 /// A late team submission that is charged to every member's allowance. Sorts in the order in which attempts are
 /// charged, oldest first.

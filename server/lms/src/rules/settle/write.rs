@@ -22,10 +22,8 @@ use crate::rules::settle::student::Student;
 use crate::rules::{
     checks, counts, deadline_sweep, grade_review, gradebook_cells, missing, resubmissions, stored_files, usage,
 };
+use crate::store::decode;
 use crate::store::phrases::audit_messages;
-use crate::store::refusal::Result;
-use crate::store::tables::Table;
-use crate::store::{Order, StoreResult, decode, tables};
 
 /// Stores a grade without recalculating it, and updates the grading counts and the gradebook. If the score changed, the
 /// caller is responsible for the recalculation. A person's score stays unless `cause` may replace it.

@@ -3,13 +3,11 @@
 use lectern_proto::internal::v1::{AddGate, GateConnection, GateRecord};
 use lectern_proto::v1::{self, Gate};
 
-use crate::access::context::{Tx, View};
+use crate::access::prelude::*;
 use crate::requests::admin::auth;
 use crate::rules::audit::Entry;
-use crate::store::phrases::because;
-use crate::store::refusal::{Failure, Result, refuse};
+use crate::store::refusal::Failure;
 use crate::store::tables::Prefix;
-use crate::store::{Store, StoreExt, StoreResult, limits, tables, validate};
 
 /// Adds a gate. The response's `secret` is left empty, because only the API layer knows the secret.
 pub(crate) fn add_gate(tx: &mut Tx<'_, '_>, request: &AddGate) -> Result<v1::AddGateResponse> {

@@ -1,6 +1,5 @@
 use super::*;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on, sample};
-use crate::store::tables::Table;
 
 fn at(ms: i64) -> OverriddenDate {
     OverriddenDate { at_ms: Some(ms) }

@@ -7,11 +7,9 @@ use std::cmp::Reverse;
 use lectern_proto::v1;
 use prost::Message as _;
 
-use crate::access::actor::CourseAccess;
-use crate::access::context::View;
+use crate::access::prelude::*;
 use crate::records::{assignment, grade};
 use crate::requests::checks::get_check;
-use crate::store::refusal::Result;
 
 const MAX_ASSIGNMENTS: usize = 20;
 const MAX_TOTAL_BYTES: usize = 512 * 1024;

@@ -13,8 +13,6 @@ use lectern_proto::v1::EventKind;
 
 use crate::access::prelude::*;
 use crate::rules::schedule;
-use crate::store::refusal::Result;
-use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
 pub(crate) use pending::{Consent, job, late_rules_changed, queue, refunds_changed, rules_changed, take};
 pub(crate) use students::{next_students, settle_students};

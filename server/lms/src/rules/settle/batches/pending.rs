@@ -8,8 +8,6 @@ use lectern_proto::v1::CourseState;
 use crate::access::prelude::*;
 use crate::records::allowances;
 use crate::rules::settle::team_limits;
-use crate::store::refusal::Result;
-use crate::store::{StoreExt, StoreResult, tables};
 
 /// Queues a recalculation of some assignments. If `students` is `None`, it covers the whole course.
 pub(crate) fn rules_changed(

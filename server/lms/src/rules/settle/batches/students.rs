@@ -14,8 +14,6 @@ use crate::rules::settle::facts::{RuleChange, Rules, Trigger};
 use crate::rules::settle::student::Student;
 use crate::rules::settle::team_limits::TeamLimits;
 use crate::rules::settle::write::{self, Summary};
-use crate::store::refusal::Result;
-use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
 /// How far a batch got.
 #[derive(Clone, Copy, Default)]

@@ -8,7 +8,6 @@ use lectern_proto::{
 };
 
 use crate::fixture::{Class, HOUR_MS, cs101};
-use crate::store::tables::Table;
 
 use super::*;
 

@@ -2,7 +2,6 @@ mod hidden;
 
 use super::*;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, sample};
-use crate::store::tables::Table;
 use lectern_proto::internal::v1::Advance;
 use lectern_proto::v1::CourseState;
 

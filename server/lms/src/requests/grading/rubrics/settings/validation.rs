@@ -5,9 +5,8 @@ use std::collections::BTreeSet;
 use lectern_grading::points;
 use lectern_proto::v1::{Criterion, RatingLevel, Scoring};
 
-use crate::store::phrases::{because, names};
-use crate::store::refusal::{Result, refuse};
-use crate::store::{limits, validate};
+use crate::store::phrases::names;
+use crate::store::prelude::*;
 
 /// Validates the criteria and returns them normalized for storage.
 pub(super) fn validate_criteria(criteria: &[Criterion]) -> Result<Vec<Criterion>> {
