@@ -185,14 +185,8 @@ fn crash_during_snapshot_loses_no_data() {
             // When a leader loses leadership, it discards any snapshot that it is sending. To trigger this, transfer
             // leadership while the snapshot is being sent.
             wait::until("a part of the snapshot", TIMEOUT, || {
-                fixture
-                    .class
-                    .cluster
-                    .node_status(behind)?
-                    .snapshots
-                    .iter()
-                    .any(|snapshot| snapshot.bytes_done > 1 << 20)
-                    .then_some(())
+                let snapshots = fixture.class.cluster.node_status(behind)?.snapshots;
+                snapshots.iter().any(|snapshot| snapshot.bytes_done > 1 << 20).then_some(())
             });
             let third = 6 - leader - behind;
             wait::until_true("leadership to be handed over", || {

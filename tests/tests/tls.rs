@@ -7,11 +7,11 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
-use lectern_client::{Client, ClientOptions};
+use lectern_client::{Client, ClientOptions, Secret};
 use lectern_proto::internal::v1::{Hello, Introduction, PeerFrame, peer_frame, peer_reply};
 use lectern_rpc::internal::v1::peer_service_client::PeerServiceClient;
 use lectern_tests::cluster::TIMEOUT;
-use lectern_tests::load::{client, submit_request};
+use lectern_tests::load::submit_request;
 use lectern_tests::program::run_to_completion;
 use lectern_tests::proxy::Proxy;
 use lectern_tests::{Class, Cluster, Person, wait};
@@ -264,14 +264,17 @@ fn tls_and_plaintext_nodes_refuse_each_other() {
 /// Spawns a thread that submits texts until `stop` is set, counting them in `written`. The thread panics if a call
 /// fails.
 fn spawn_writer(class: &Class, stop: &Arc<AtomicBool>, written: &Arc<AtomicU64>) -> std::thread::JoinHandle<()> {
-    let options = client(&class.student, &class.cluster.endpoints()).options().clone();
+    let token = Secret::new(class.student.token("writer"));
+    let endpoints = class.cluster.endpoints();
     let (stop, written) = (Arc::clone(stop), Arc::clone(written));
     std::thread::spawn(move || {
         let runtime = tokio::runtime::Runtime::new().expect("a runtime");
         runtime.block_on(async {
             while !stop.load(Ordering::Relaxed) {
                 // Create a new client every few calls, so that new connections keep being made.
-                let client = Client::connect(options.clone()).expect("the addresses are valid");
+                let mut options = ClientOptions::new(endpoints.split(',')).with_token(Some(token.clone()));
+                options.call_deadline = TIMEOUT;
+                let client = Client::connect(options).expect("the addresses are valid");
                 for _ in 0..5 {
                     let number = written.load(Ordering::Relaxed) + 1;
                     let request = submit_request(&format!("text {number}"));
