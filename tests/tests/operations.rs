@@ -41,24 +41,24 @@ fn metric_value(metrics: &str, name: &str) -> f64 {
 #[test]
 fn documented_metrics_exist_at_startup() {
     let cluster = Cluster::bootstrap_with_tls(3).started();
-    let metrics = wait::until("cluster time in the metrics", TIMEOUT, || {
-        let metrics = cluster.metrics(1);
-        let is_populated = ["lectern_cluster_time_seconds", "lectern_feature_level", "process_open_fds"]
-            .iter()
-            .all(|name| metric_value(&metrics, name) > 0.0);
-        is_populated.then_some(metrics)
-    });
     let documented = documented_metrics();
     assert!(documented.len() > 40, "{documented:?}");
+
     for node in 1..=3 {
-        let served = cluster.metrics(node);
-        let missing: Vec<_> = documented.iter().filter(|name| !served.contains(&format!("# TYPE {name} "))).collect();
-        assert!(missing.is_empty(), "node {node} lacks {missing:?}: {served}");
+        let metrics = wait::until("cluster time in the metrics", TIMEOUT, || {
+            let metrics = cluster.metrics(node);
+            let is_populated = ["lectern_cluster_time_seconds", "lectern_feature_level", "process_open_fds"]
+                .iter()
+                .all(|name| metric_value(&metrics, name) > 0.0);
+            is_populated.then_some(metrics)
+        });
+        let missing: Vec<_> = documented.iter().filter(|name| !metrics.contains(&format!("# TYPE {name} "))).collect();
+        assert!(missing.is_empty(), "{missing:?} are not in {metrics}");
+        let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("after 1970").as_secs_f64();
+        assert!((metric_value(&metrics, "lectern_cluster_time_seconds") - now).abs() < 600.0);
+        let zero = "lectern_refused_connections_total{listener=\"peers\",reason=\"unproven\"} 0";
+        assert!(metrics.contains(zero), "{metrics}");
     }
-    let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("after 1970").as_secs_f64();
-    assert!((metric_value(&metrics, "lectern_cluster_time_seconds") - now).abs() < 600.0);
-    let zero = "lectern_refused_connections_total{listener=\"peers\",reason=\"unproven\"} 0";
-    assert!(metrics.contains(zero), "{metrics}");
 }
 
 /// Fetches `/metrics` from a local port over TLS, with an optional client certificate. Returns the raw HTTP response.
