@@ -8,7 +8,7 @@ use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::shared::{self, discussion};
 
 use super::fake::{Fake, NOW, Scenario, event};
-use super::{at_home, keys, start_and_press};
+use super::{at_home, fill, keys, start_and_press};
 use crate::app::effects::{Effect, Message};
 use crate::app::program::Instructor;
 use crate::assignments::assignment;
@@ -98,8 +98,7 @@ fn group_can_be_set_in_assignment_form() {
 fn time_zone_is_applied_before_course_is_loaded() {
     let (mut program, _) = start_and_press("");
     program.keys("enter 3 m");
-    program.type_text("Week 9");
-    program.keys("tab");
+    fill(&mut program, &["Week 9"]);
     program.type_text("2026-12-24 23:59");
     program.assert_shows("Thu 24 Dec 23:59 CET");
 }

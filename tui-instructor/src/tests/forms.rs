@@ -7,8 +7,8 @@ use lectern_test_kit::screens::{FormWalk, Harness};
 use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::widgets::form::{Candidates, Kind};
 
-use super::fake::{Fake, NOW, Scenario, rubric, unreachable_failure};
-use super::{click_on, keys, signed_in, start_and_press};
+use super::fake::{Fake, Scenario, unreachable_failure};
+use super::{click_on, keys, signed_in, start_and_press, start_on};
 use crate::app::Instructor;
 use crate::assignments::attendance::screen::AttendanceScreen;
 use crate::assignments::{assignment, builder};
@@ -100,8 +100,7 @@ const EDITING_FORMS: &[&str] = &[
 
 fn open(screen: impl Screen<Instructor> + 'static, pressed: &str) -> Harness<Instructor> {
     let mut fake = Fake::new(Scenario::Busy);
-    let mut program = Harness::new(signed_in(), screen, NOW);
-    program.serve(&mut fake);
+    let mut program = start_on(screen, &mut fake);
     keys(&mut program, &mut fake, pressed);
     program
 }
@@ -129,8 +128,7 @@ fn every_form_obeys_the_rules() {
     walk.visit("exam", true, || open(assignment::form::create_exam("cs101", &signed_in()), ""));
     walk.visit("ids", true, || open(crate::results::final_grades::screen::missing_ids_form("cs101", 2), ""));
 
-    let mut fake = Fake::new(Scenario::Busy);
-    fake.rubric.rubric = rubric();
+    let fake = Fake::with_rubric();
     let blueprint = builder::tests::blueprint(&lab(), &fake);
     walk.visit("criterion", true, || open(builder::criterion::form(&blueprint, None), ""));
     walk.visit("test", true, || open(builder::test_form::form(&blueprint, None), ""));

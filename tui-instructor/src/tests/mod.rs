@@ -21,6 +21,7 @@ mod writing;
 
 use fake::{Fake, NOW, Scenario};
 use lectern_test_kit::screens::Harness;
+use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::shared::account;
 
 use crate::app::model::Model;
@@ -38,7 +39,12 @@ pub fn at_home() -> Harness<Instructor> {
 
 /// Starts the program on the home screen and answers all its initial requests.
 pub fn settled(fake: &mut Fake) -> Harness<Instructor> {
-    let mut program = at_home();
+    start_on(HomeScreen::default(), fake)
+}
+
+/// Starts the program on `screen` and answers all its initial requests.
+pub fn start_on(screen: impl Screen<Instructor> + 'static, fake: &mut Fake) -> Harness<Instructor> {
+    let mut program = Harness::new(signed_in(), screen, NOW);
     program.serve(fake);
     program
 }

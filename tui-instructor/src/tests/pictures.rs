@@ -10,8 +10,8 @@ use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::theme::ThemeName;
 
-use super::fake::{Fake, NOW, Scenario, check, person, rubric};
-use super::{keys, settled, signed_in};
+use super::fake::{Fake, NOW, Scenario, check, person};
+use super::{keys, settled, signed_in, start_on};
 use crate::app::model::AssignmentRef;
 use crate::app::program::Instructor;
 use crate::home::screen::HomeScreen;
@@ -45,13 +45,6 @@ fn open_screen(mut fake: Fake, path: &str, mood: Scenario) -> Harness<Instructor
 /// Returns a fake cluster with sample data.
 fn busy() -> Fake {
     Fake::new(Scenario::Busy)
-}
-
-/// Returns a fake cluster with sample data and a rubric.
-fn with_rubric() -> Fake {
-    let mut fake = busy();
-    fake.rubric.rubric = rubric();
-    fake
 }
 
 /// Renders the screen at each size and compares it with the snapshot called `name`.
@@ -119,8 +112,7 @@ fn renders_question_bank_and_topics() {
 fn open_quiz(mood: Scenario, pressed: &str) -> Harness<Instructor> {
     let mut fake = Fake::new(mood);
     let hw = AssignmentRef { course: "cs101".into(), assignment: "quiz1".into() };
-    let mut program = Harness::new(signed_in(), QuizScreen::new(hw), NOW);
-    program.serve(&mut fake);
+    let mut program = start_on(QuizScreen::new(hw), &mut fake);
     program.keys(pressed);
     program
 }
@@ -137,7 +129,7 @@ fn renders_quiz() {
 #[test]
 fn renders_assignment_screens() {
     snapshot_states("assignments", "enter");
-    snapshot_states_with(with_rubric, "builder", "enter B");
+    snapshot_states_with(Fake::with_rubric, "builder", "enter B");
     snapshot_ready("question_form", "enter b e");
     snapshot_states("overrides", "enter o");
     snapshot_ready("new_override_form", "enter o a");
@@ -213,11 +205,13 @@ fn renders_grading_screens() {
 
 #[test]
 fn renders_rubric_and_rubric_grading() {
-    snapshot_states_with(with_rubric, "rubric", "enter enter R");
-    check_snapshot("rubric_removed", open_screen(with_rubric(), "enter enter R x", Scenario::Busy));
-    check_snapshot("marking", open_screen(with_rubric(), "enter enter enter 2 K 1", Scenario::Busy));
-    check_snapshot("marking_comment", open_screen(with_rubric(), "enter enter enter 2 up m T r y", Scenario::Busy));
-    check_snapshot("marking_across", open_screen(with_rubric(), "enter enter enter c b 1 n", Scenario::Busy));
+    let snapshot =
+        |name: &str, path: &str| check_snapshot(name, open_screen(Fake::with_rubric(), path, Scenario::Busy));
+    snapshot_states_with(Fake::with_rubric, "rubric", "enter enter R");
+    snapshot("rubric_removed", "enter enter R x");
+    snapshot("marking", "enter enter enter 2 K 1");
+    snapshot("marking_comment", "enter enter enter 2 up m T r y");
+    snapshot("marking_across", "enter enter enter c b 1 n");
 }
 
 #[test]
@@ -349,7 +343,7 @@ fn guide_screenshots_are_up_to_date() {
         ("gradebook", (100, 18), "enter 6 e 7 . 5"),
     ] {
         check_picture(Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs")), name, |ctx| {
-            let mut fake = with_rubric();
+            let mut fake = Fake::with_rubric();
             let mut program: Harness<Instructor> =
                 Harness::with_render_context(signed_in(), HomeScreen::default(), NOW, ctx);
             program.size = size;

@@ -3,8 +3,8 @@
 use lectern_proto::{POINT, v1};
 use lectern_test_kit::screens::Harness;
 
-use super::fake::{Fake, Scenario, rubric};
-use super::{keys, start_and_press, start_with};
+use super::fake::{Fake, Scenario};
+use super::{fill, keys, start_and_press, start_with};
 use crate::app::program::Instructor;
 use crate::grading::submissions::Submissions;
 use crate::ui::records::GradebookPage;
@@ -33,8 +33,7 @@ fn with_duplicate_names(pressed: &str) -> Harness<Instructor> {
 
 /// Opens the grading screen with a three-criterion rubric. If `late` is set, all submissions are late.
 fn open_rubric_grading(late: bool) -> (Harness<Instructor>, Fake) {
-    let mut fake = Fake { late, ..Fake::new(Scenario::Busy) };
-    fake.rubric.rubric = rubric();
+    let mut fake = Fake { late, ..Fake::with_rubric() };
     let program = start_with(&mut fake, "enter enter enter");
     (program, fake)
 }
@@ -158,15 +157,13 @@ fn missing_work_stays_missing_after_grading() {
 #[test]
 fn new_quiz_without_group_shows_warning() {
     let (mut program, mut fake) = start_and_press("enter b m z");
-    program.type_text("quiz2");
-    program.keys("tab");
+    fill(&mut program, &["quiz2"]);
     program.type_text("Loops");
     keys(&mut program, &mut fake, "ctrl-s");
     program.assert_shows("does not count towards");
 
     let (mut program, mut fake) = start_and_press("enter b m z");
-    program.type_text("quiz2");
-    program.keys("tab");
+    fill(&mut program, &["quiz2"]);
     program.type_text("Loops");
     keys(&mut program, &mut fake, "tab tab right ctrl-s");
     program.assert_hides("does not count towards");
@@ -189,8 +186,7 @@ fn shows_notice_when_weights_are_scaled() {
 #[test]
 fn copying_course_shows_preview_of_new_dates() {
     let (mut program, mut fake) = start_and_press("d");
-    program.type_text("cs101-s27");
-    program.keys("tab");
+    fill(&mut program, &["cs101-s27"]);
     program.type_text("2027-04-12");
     keys(&mut program, &mut fake, "ctrl-s");
     program.assert_shows("due Mon 2027-04-12 23:59");

@@ -6,26 +6,19 @@ use lectern_proto::v1;
 use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::screen::{Issued, KitWork, Screen, Work};
+use lectern_tui_kit::screen::{Issued, KitWork, Work};
 use lectern_tui_kit::shared;
 use lectern_tui_kit::shared::discussion::{self, Conversation, Role, ThreadScreen};
 
 use super::fake::data::stale;
 use super::fake::{Fake, NOW, Scenario, event};
-use super::{signed_in, start_and_press};
+use super::{signed_in, start_and_press, start_on};
 use crate::app::effects::{Effect, Message};
 use crate::app::model::AssignmentRef;
 use crate::app::program::Instructor;
 use crate::grading::rubrics::screen::RubricScreen;
 use crate::quizzes::quiz::exam::SaveRules;
 use crate::quizzes::quiz::screen::QuizScreen;
-
-/// Opens `screen` and answers all of its requests.
-fn open(screen: impl Screen<Instructor> + 'static, fake: &mut Fake) -> Harness<Instructor> {
-    let mut program = Harness::new(signed_in(), screen, NOW);
-    program.serve(fake);
-    program
-}
 
 fn hw() -> AssignmentRef {
     AssignmentRef { course: "cs101".into(), assignment: "hw1".into() }
@@ -43,7 +36,7 @@ fn open_editor(program: &mut Harness<Instructor>) -> (Issued<Instructor>, String
 #[test]
 fn conflicting_quiz_edit_needs_second_save() {
     let mut fake = Fake::new(Scenario::Busy);
-    let mut program = open(QuizScreen::new(hw()), &mut fake);
+    let mut program = start_on(QuizScreen::new(hw()), &mut fake);
     let (editor, text) = open_editor(&mut program);
     program.change(event(v1::EventKind::Quiz));
     let mut newer = super::fake::quizzes::results();
@@ -190,7 +183,7 @@ fn invalid_question_text_is_kept_as_draft() {
 #[test]
 fn unedited_example_rubric_is_not_saved() {
     let mut fake = Fake::new(Scenario::Busy);
-    let mut program = open(RubricScreen::new(hw()), &mut fake);
+    let mut program = start_on(RubricScreen::new(hw()), &mut fake);
     let (editor, text) = open_editor(&mut program);
     program.finish_kit(&editor, KitAnswer::Edited(Ok(text)));
     program.serve(&mut fake);

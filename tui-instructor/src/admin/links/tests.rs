@@ -2,7 +2,7 @@ use lectern_proto::v1;
 
 use super::Links;
 use crate::tests::fake::{Call, Fake};
-use crate::tests::{keys, start_and_press};
+use crate::tests::{fill, keys, start_and_press};
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &Links| fake.if_busy(links));
@@ -29,8 +29,7 @@ fn blocked_link_cannot_be_removed_again() {
 #[test]
 fn form_for_linking_accounts_sends_both_usernames() {
     let (mut program, mut fake) = start_and_press("A L a");
-    program.type_text("chen");
-    program.keys("tab");
+    fill(&mut program, &["chen"]);
     program.type_text("c.ning");
     keys(&mut program, &mut fake, "ctrl-s");
     let request = program.last::<v1::LinkAccountRequest>();

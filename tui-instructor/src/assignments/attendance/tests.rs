@@ -6,8 +6,8 @@ use lectern_test_kit::screens::Harness;
 use super::screen::AttendanceScreen;
 use super::{MarkPresent, Room};
 use crate::app::Instructor;
-use crate::tests::fake::{Call, Fake, NOW, Scenario, classroom};
-use crate::tests::{keys, signed_in, start_and_press};
+use crate::tests::fake::{Call, Fake, Scenario, classroom};
+use crate::tests::{keys, start_and_press, start_on};
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &Room| classroom::attendance(fake.scenario == Scenario::Busy));
@@ -19,9 +19,7 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
 
 fn open() -> (Harness<Instructor>, Fake) {
     let mut fake = Fake::new(Scenario::Busy);
-    let mut program = Harness::new(signed_in(), AttendanceScreen::new(AssignmentRef::new("cs101", "lab3")), NOW);
-    program.serve(&mut fake);
-    (program, fake)
+    (start_on(AttendanceScreen::new(AssignmentRef::new("cs101", "lab3")), &mut fake), fake)
 }
 
 #[test]

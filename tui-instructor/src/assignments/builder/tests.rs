@@ -8,7 +8,7 @@ use super::{AddQuestion, BuilderScreen, Part, QuizAndBank, SaveQuestion, half_do
 use crate::app::Instructor;
 use crate::assignments::blueprint::{Blueprint, Load, WriteTests};
 use crate::tests::fake::{Call, Fake, NOW, Scenario, data, quizzes, rubric};
-use crate::tests::{fill, keys, signed_in};
+use crate::tests::{fill, keys, signed_in, start_on};
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|Load(hw): &Load| blueprint(hw, fake));
@@ -40,10 +40,8 @@ pub fn blueprint(hw: &AssignmentRef, fake: &Fake) -> Blueprint {
 }
 
 fn open(slug: &str, part: Part, pressed: &str) -> (Harness<Instructor>, Fake) {
-    let mut fake = Fake::new(Scenario::Busy);
-    fake.rubric.rubric = rubric();
-    let mut program = Harness::new(signed_in(), BuilderScreen::new(AssignmentRef::new("cs101", slug), part), NOW);
-    program.serve(&mut fake);
+    let mut fake = Fake::with_rubric();
+    let mut program = start_on(BuilderScreen::new(AssignmentRef::new("cs101", slug), part), &mut fake);
     keys(&mut program, &mut fake, pressed);
     (program, fake)
 }

@@ -7,7 +7,7 @@ use super::command::{full_disks_warning, longer_outage_warning, stated_period};
 use super::keys::{EXTEND, MORE_TIME};
 use super::{CourseOutages, HOUR, OutageList, Plan, PlannedMoves, default_extension_seconds};
 use crate::tests::fake::{Call, Fake, NOW, Scenario, dates};
-use crate::tests::{keys, signed_in};
+use crate::tests::{keys, signed_in, start_on};
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &CourseOutages| OutageList { outages: fake.if_busy(dates::outages), suggested: None });
@@ -33,8 +33,7 @@ fn default_extension_rounds_up_to_hours() {
 #[test]
 fn extends_by_the_shown_plan_and_plans_again_after_a_conflict() {
     let mut fake = Fake::new(Scenario::Busy);
-    let mut program = Harness::new(signed_in(), super::screen::list("cs101"), NOW);
-    program.serve(&mut fake);
+    let mut program = start_on(super::screen::list("cs101"), &mut fake);
     keys(&mut program, &mut fake, &format!("enter {} {}", MORE_TIME.keys[0], EXTEND.keys[0]));
     program.keys("y");
     let request = program.last::<v1::ExtendForOutageRequest>();

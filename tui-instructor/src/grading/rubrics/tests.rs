@@ -8,8 +8,8 @@ use lectern_tui_kit::screen::{KitWork, Work};
 use super::screen::RubricScreen;
 use super::to_toml;
 use crate::app::Instructor;
-use crate::tests::fake::{Call, Fake, NOW, Scenario, rubric};
-use crate::tests::signed_in;
+use crate::tests::fake::{Call, Fake, rubric};
+use crate::tests::start_on;
 
 pub fn answer(call: &mut Call<'_>, _fake: &mut Fake) {
     call.change(|_: &v1::SetRubricRequest| v1::SetRubricResponse { rubric: Some(rubric()), changed: 2, more: false });
@@ -17,10 +17,8 @@ pub fn answer(call: &mut Call<'_>, _fake: &mut Fake) {
 
 #[test]
 fn edited_text_is_unsaved_until_the_server_has_it() {
-    let mut fake = Fake::new(Scenario::Busy);
-    fake.rubric.rubric = rubric();
-    let mut program = Harness::new(signed_in(), RubricScreen::new(AssignmentRef::new("cs101", "hw1")), NOW);
-    program.serve(&mut fake);
+    let mut fake = Fake::with_rubric();
+    let mut program = start_on(RubricScreen::new(AssignmentRef::new("cs101", "hw1")), &mut fake);
     let edited = to_toml(&rubric().criteria[1..]);
     // Returns the text that the editor opened with.
     let edit = |program: &mut Harness<Instructor>| {

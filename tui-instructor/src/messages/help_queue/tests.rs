@@ -6,7 +6,7 @@ use super::screen::queue::HelpQueueScreen;
 use super::ticket::{Details, TicketDetails};
 use super::{AnswerableTest, AnswerableTests, CheckOff, Visits};
 use crate::tests::fake::{Call, Fake, NOW, Scenario};
-use crate::tests::signed_in;
+use crate::tests::{signed_in, start_on};
 
 const MINUTE_MS: i64 = 60_000;
 
@@ -63,8 +63,7 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
 
 #[test]
 fn second_press_waits_for_the_first() {
-    let mut program = Harness::new(signed_in(), HelpQueueScreen::new("cs101"), NOW);
-    program.serve(&mut Fake::new(Scenario::Busy));
+    let mut program = start_on(HelpQueueScreen::new("cs101"), &mut Fake::new(Scenario::Busy));
 
     program.keys("n n");
     assert_eq!(program.sent::<v1::TakeTicketsRequest>().len(), 1);

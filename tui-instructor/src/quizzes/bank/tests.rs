@@ -5,7 +5,7 @@ use super::generate::review::{PracticeDrafts, families};
 use super::import::PreviewImport;
 use super::{Questions, Update, Updated, describe_release};
 use crate::tests::fake::{Call, Fake, quizzes};
-use crate::tests::{keys, start_and_press};
+use crate::tests::{fill, keys, start_and_press};
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &Questions| fake.if_busy(quizzes::items));
@@ -25,8 +25,7 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
 #[test]
 fn imported_questions_match_their_preview() {
     let (mut program, mut fake) = start_and_press("enter b i");
-    program.type_text("questions.zip");
-    program.keys("tab");
+    fill(&mut program, &["questions.zip"]);
     program.type_text("loops, lists");
     keys(&mut program, &mut fake, "ctrl-s");
     program.assert_shows("1 added, 1 left out");

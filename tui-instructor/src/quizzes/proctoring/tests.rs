@@ -8,7 +8,7 @@ use super::{Examinees, parse_minutes};
 use crate::app::Instructor;
 use crate::app::effects::{Effect, Message};
 use crate::tests::fake::{Call, Fake, NOW, Scenario, classroom};
-use crate::tests::{keys, signed_in};
+use crate::tests::{keys, signed_in, start_on};
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &Examinees| classroom::examinees(fake.scenario == Scenario::Busy));
@@ -25,9 +25,7 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
 
 fn open() -> (Harness<Instructor>, Fake) {
     let mut fake = Fake::new(Scenario::Busy);
-    let mut program = Harness::new(signed_in(), LiveQuizScreen::new(AssignmentRef::new("cs101", "lab3")), NOW);
-    program.serve(&mut fake);
-    (program, fake)
+    (start_on(LiveQuizScreen::new(AssignmentRef::new("cs101", "lab3")), &mut fake), fake)
 }
 
 #[test]

@@ -7,8 +7,8 @@ use super::screen::QuizScreen;
 use super::{Attempt, Create, Results, format_share, format_two_decimals};
 use crate::app::Instructor;
 use crate::grading::score_notes::WithNote;
-use crate::tests::fake::{Call, Fake, NOW, Scenario, quizzes};
-use crate::tests::{keys, signed_in, start_and_press};
+use crate::tests::fake::{Call, Fake, Scenario, quizzes};
+use crate::tests::{fill, keys, start_and_press, start_on};
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|Results(hw): &Results| {
@@ -39,8 +39,7 @@ fn creates_quiz_from_selected_questions() {
     let (mut program, mut fake) = start_and_press("enter b z");
     program.assert_shows("The questions come next.");
     keys(&mut program, &mut fake, "esc j m g m m z");
-    program.type_text("quiz2");
-    program.keys("tab");
+    fill(&mut program, &["quiz2"]);
     program.type_text("Loops");
     keys(&mut program, &mut fake, "tab tab tab tab");
     program.type_text("45m");
@@ -58,8 +57,7 @@ fn creates_quiz_from_selected_questions() {
 #[test]
 fn creates_quiz_with_question_pool() {
     let (mut program, mut fake) = start_and_press("enter b m m m z");
-    program.type_text("quiz2");
-    program.keys("tab");
+    fill(&mut program, &["quiz2"]);
     program.type_text("Loops");
     program.keys("tab tab tab tab tab");
     program.type_text("2");
@@ -76,9 +74,7 @@ fn creates_quiz_with_question_pool() {
 /// Opens the results screen of a quiz and waits for it to load.
 fn open_results(slug: &str) -> (Harness<Instructor>, Fake) {
     let mut fake = Fake::new(Scenario::Busy);
-    let mut program = Harness::new(signed_in(), QuizScreen::new(AssignmentRef::new("cs101", slug)), NOW);
-    program.serve(&mut fake);
-    (program, fake)
+    (start_on(QuizScreen::new(AssignmentRef::new("cs101", slug)), &mut fake), fake)
 }
 
 #[test]
@@ -113,8 +109,7 @@ fn opened_attempt_shows_answers() {
 fn question_can_be_regraded_to_accept_another_answer() {
     let (mut program, mut fake) = open_results("quiz1");
     keys(&mut program, &mut fake, "j r tab");
-    program.type_text("3.1");
-    program.keys("tab");
+    fill(&mut program, &["3.1"]);
     program.type_text("it can be read in two ways");
     keys(&mut program, &mut fake, "ctrl-s");
     let request = program.last::<WithNote<v1::RegradeItemRequest>>().change;

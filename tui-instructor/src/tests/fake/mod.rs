@@ -182,6 +182,11 @@ impl Fake {
         }
     }
 
+    /// Creates a fake cluster with sample data and a rubric.
+    pub fn with_rubric() -> Self {
+        Self { rubric: Rubrics { rubric: rubric(), ..Rubrics::default() }, ..Self::new(Scenario::Busy) }
+    }
+
     /// Runs an effect and returns the resulting messages, or `None` if the effect stays pending.
     pub fn answer(&mut self, effect: &Effect) -> Option<Vec<Message>> {
         match effect {

@@ -3,7 +3,7 @@
 use lectern_proto::{POINT, v1};
 
 use super::saving::{open_grading, work_ref};
-use super::{serve_rows, serve_work, work};
+use super::{serve_event, serve_rows, serve_work, work};
 use crate::grading::marking::grading_session::GradingSession;
 use crate::grading::marking::sheet::Sheet;
 use crate::grading::marking::work::{Attempt, FileContent, FileText, Work};
@@ -45,8 +45,7 @@ fn grading_screen_shows_newest_attempt() {
     let (mut program, mut fake) = open_grading();
     keys(&mut program, &mut fake, "esc");
     fake.attempts = 2;
-    program.change(event(v1::EventKind::Submission));
-    program.serve(&mut fake);
+    serve_event(&mut program, &mut fake, v1::EventKind::Submission);
     keys(&mut program, &mut fake, "enter");
     program.assert_shows("attempt 2 of 2");
 

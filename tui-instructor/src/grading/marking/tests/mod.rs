@@ -13,7 +13,7 @@ use crate::app::Instructor;
 use crate::app::effects::{Effect, Message};
 use crate::assignments::assignment::Assignments;
 use crate::grading::submissions::Submissions;
-use crate::tests::fake::{Call, Fake, HOUR, data};
+use crate::tests::fake::{Call, Fake, HOUR, data, event};
 use crate::tests::start_and_press;
 
 const CODE: &str = "def minutes(hours, rest):\n    return 60 * hours + rest\n\nprint(minutes(21, 17))\n";
@@ -84,6 +84,12 @@ fn serve_work(program: &mut Harness<Instructor>, fake: &mut Fake, alter: impl Fn
         });
     };
     program.serve(&mut Special { fake, operation, effect: |effect: &Effect, fake: &mut Fake| fake.answer(effect) });
+}
+
+/// Reports a change on the server, and answers the reloads that it causes.
+fn serve_event(program: &mut Harness<Instructor>, fake: &mut Fake, kind: v1::EventKind) {
+    program.change(event(kind));
+    program.serve(fake);
 }
 
 /// Answers all pending requests, with `rows` as the list of submissions.

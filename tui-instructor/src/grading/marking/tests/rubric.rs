@@ -6,17 +6,16 @@ use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::screen::Work;
 
-use super::{serve_effects, serve_work};
+use super::{serve_effects, serve_event, serve_work};
 use crate::app::effects::{Effect, Message};
 use crate::app::program::Instructor;
 use crate::grading::marking::effects;
-use crate::tests::fake::{Fake, NOW, Scenario, event, person, rubric};
+use crate::tests::fake::{Fake, NOW, Scenario, person};
 use crate::tests::{keys, settled, start_and_press, start_with};
 
 /// Opens the grading screen on the first of twenty students, for an assignment with a rubric.
 fn open_rubric_grading() -> (Harness<Instructor>, Fake) {
-    let mut fake = Fake::new(Scenario::Busy);
-    fake.rubric.rubric = rubric();
+    let mut fake = Fake::with_rubric();
     let program = start_with(&mut fake, "enter enter enter");
     program.assert_shows("3 unscored");
     (program, fake)
@@ -132,8 +131,7 @@ fn rubric_scores_apply_to_displayed_attempt() {
     let (mut program, mut fake) = open_rubric_grading();
     keys(&mut program, &mut fake, "n p");
     fake.attempts = 2;
-    program.change(event(v1::EventKind::Submission));
-    program.serve(&mut fake);
+    serve_event(&mut program, &mut fake, v1::EventKind::Submission);
     keys(&mut program, &mut fake, "1 ctrl-s");
     assert_eq!(fake.rubric.mark_requests.last().map(|request| request.attempt), Some(2));
 }
@@ -145,15 +143,13 @@ fn new_attempt_warning_fits_small_terminal() {
     program.keys("1");
     program.assert_hides("counts now");
     fake.attempts = 2;
-    program.change(event(v1::EventKind::Submission));
-    program.serve(&mut fake);
+    serve_event(&mut program, &mut fake, v1::EventKind::Submission);
     program.assert_shows("Attempt 2 counts now. You typed for attempt 1.");
 }
 
 #[test]
 fn late_waiver_is_sent_only_if_changed() {
-    let mut fake = Fake { late: true, ..Fake::new(Scenario::Busy) };
-    fake.rubric.rubric = rubric();
+    let mut fake = Fake { late: true, ..Fake::with_rubric() };
     let mut program = start_with(&mut fake, "enter enter enter L L ctrl-s");
     assert!(fake.rubric.mark_requests.is_empty());
     keys(&mut program, &mut fake, "L ctrl-s");
@@ -180,8 +176,7 @@ fn one_criterion_can_be_graded_across_students() {
 /// Simulates another user editing the rubric's criteria.
 fn change_rubric(program: &mut Harness<Instructor>, fake: &mut Fake, edit: impl Fn(&mut Vec<v1::Criterion>)) {
     edit(&mut fake.rubric.rubric.criteria);
-    program.change(event(v1::EventKind::Rubric));
-    program.serve(fake);
+    serve_event(program, fake, v1::EventKind::Rubric);
 }
 
 #[test]
@@ -213,8 +208,7 @@ fn overwriting_scores_of_other_grader_requires_second_save() {
     let (mut program, mut fake) = open_rubric_grading();
     program.keys("1 up");
     marked_by_another(&mut fake, "ada", "none");
-    program.change(event(v1::EventKind::Grade));
-    program.serve(&mut fake);
+    serve_event(&mut program, &mut fake, v1::EventKind::Grade);
     keys(&mut program, &mut fake, "ctrl-s");
     program.assert_shows("NOT saved");
     program.assert_shows("0 by Grace Hopper");
@@ -229,8 +223,7 @@ fn overwriting_scores_of_other_grader_requires_second_save() {
 fn prefetched_work_shows_latest_rubric_scores() {
     let (mut program, mut fake) = open_rubric_grading();
     marked_by_another(&mut fake, "blaise", "most");
-    program.change(event(v1::EventKind::Grade));
-    program.serve(&mut fake);
+    serve_event(&mut program, &mut fake, v1::EventKind::Grade);
     keys(&mut program, &mut fake, "n");
     program.assert_shows("2 unscored");
 }
@@ -272,8 +265,7 @@ fn shows_other_grader_until_hold_expires() {
         ..Default::default()
     };
     fake.rubric.holds = vec![hold(0, NOW + 60_000)];
-    program.change(event(v1::EventKind::GradingHold));
-    program.serve(&mut fake);
+    serve_event(&mut program, &mut fake, v1::EventKind::GradingHold);
     program.assert_shows("Tom Thumb is grading this");
     program.advance_time(60_000);
     program.assert_hides("Tom Thumb is grading this");
@@ -360,8 +352,7 @@ fn line_comment_stays_on_original_attempt() {
     program.keys("i j j m");
     program.type_text("Why?");
     fake.attempts = 2;
-    program.change(event(v1::EventKind::Submission));
-    program.serve(&mut fake);
+    serve_event(&mut program, &mut fake, v1::EventKind::Submission);
     program.keys("esc");
     program.assert_hides("being saved: Why?");
     program.assert_shows("Your comment is on attempt 1");

@@ -7,7 +7,7 @@ use lectern_test_kit::screens::{FakeServer, Harness};
 use crate::app::Instructor;
 use crate::app::effects::{Effect, Message};
 use crate::grading::marking::work::Attempt;
-use crate::tests::fake::{Call, Fake, Scenario, person, rubric};
+use crate::tests::fake::{Call, Fake, person};
 use crate::tests::start_with;
 
 /// The simulated latency of one call.
@@ -59,9 +59,7 @@ impl FakeServer<Instructor> for SlowLink {
 #[test]
 fn grading_stays_responsive_on_slow_link() {
     const STUDENTS: usize = 100;
-    let mut fake = Fake::new(Scenario::Busy);
-    fake.students = STUDENTS;
-    fake.rubric.rubric = rubric();
+    let mut fake = Fake { students: STUDENTS, ..Fake::with_rubric() };
     let mut program = start_with(&mut fake, "enter enter enter");
     let mut link = SlowLink { fake, now_ms: 0, started_ms: HashMap::new() };
     for student in 1..STUDENTS {
