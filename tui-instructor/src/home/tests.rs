@@ -9,7 +9,7 @@ use crate::app::effects::{Effect, Message};
 use crate::app::model::AssignmentRef;
 use crate::grading::marking::queue::QueueScreen;
 use crate::tests::fake::data::{assignments, home, statistics};
-use crate::tests::fake::{Call, Fake, NOW, Scenario, event, me};
+use crate::tests::fake::{Call, DAY, Fake, HOUR, NOW, Scenario, event, me};
 use crate::tests::{at_home, signed_in, start_and_press};
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
@@ -24,9 +24,6 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
         found
     });
 }
-
-const HOUR: i64 = 3_600_000;
-const DAY: i64 = 24 * HOUR;
 
 /// Returns a course's agenda. Only cs101 has assignments.
 fn agenda(course: &str, busy: bool) -> CourseAgenda {

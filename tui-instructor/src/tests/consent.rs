@@ -1,6 +1,6 @@
 //! Tests of the confirmation prompt that appears when a change to the grading rules would affect grades.
 
-use lectern_proto::{POINT, v1};
+use lectern_proto::v1;
 use lectern_test_kit::screens::Harness;
 use lectern_tui_kit::app::Input;
 use lectern_tui_kit::program::Incoming;
@@ -8,6 +8,7 @@ use lectern_tui_kit::remote::RequestId;
 use tokio::sync::mpsc::Receiver;
 use tokio::sync::mpsc::error::TryRecvError;
 
+use super::fake::checks::lowered_score;
 use super::fake::person;
 use super::start_and_press;
 use crate::app::effects::Message;
@@ -15,15 +16,7 @@ use crate::app::program::Instructor;
 use crate::rule_change::{Answer, Impact, Prompt, Question};
 
 fn impact() -> Impact {
-    let score = v1::ScoreChange {
-        student: Some(person(0)),
-        assignment_slug: "hw1".into(),
-        before: Some(9 * POINT),
-        after: Some(7 * POINT),
-        posted: true,
-        ..Default::default()
-    };
-    Impact { up: 12, down: 3, letters: 2, scores: vec![score], ..Impact::default() }
+    Impact { up: 12, down: 3, letters: 2, scores: vec![lowered_score()], ..Impact::default() }
 }
 
 fn ask(question: Question) -> (Harness<Instructor>, Receiver<Answer>) {

@@ -8,14 +8,12 @@ use lectern_tui_kit::keymap::Keymap;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::theme::ThemeName;
 
-use super::fake::{Fake, NOW, Scenario};
+use super::fake::{DAY, Fake, NOW, Scenario};
 use super::{at_home, keys, signed_in, start_and_press};
 use crate::app::keys::SCOPES;
 use crate::app::program::Instructor;
 use crate::assignments::assignment::{self, Several};
 use crate::home::screen::HomeScreen;
-
-const DAY: i64 = 24 * 3_600_000;
 
 #[test]
 fn home_shows_tasks_and_charts() {

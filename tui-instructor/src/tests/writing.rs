@@ -10,7 +10,7 @@ use lectern_tui_kit::screen::{Issued, KitWork, Work};
 use lectern_tui_kit::shared;
 use lectern_tui_kit::shared::discussion::{self, Conversation, Role, ThreadScreen};
 
-use super::fake::data::stale;
+use super::fake::data::{stale, stale_with};
 use super::fake::{Fake, NOW, Scenario, event};
 use super::{signed_in, start_and_press, start_on};
 use crate::app::effects::{Effect, Message};
@@ -69,8 +69,7 @@ fn is_thread_change(effect: &Effect) -> bool {
 
 /// Returns a `STALE_REVISION` refusal for a change to a thread or announcement.
 fn stale_refusal(message: &str) -> Vec<Message> {
-    let refusal = Failure { reason: "STALE_REVISION".into(), ..Failure::local(message) };
-    vec![Message::Shared(shared::Message::Discussion(discussion::Message::Changed(Err(refusal))))]
+    vec![Message::Shared(shared::Message::Discussion(discussion::Message::Changed(Err(stale_with(message)))))]
 }
 
 #[test]

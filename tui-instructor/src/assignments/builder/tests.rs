@@ -2,7 +2,6 @@ use lectern_frontend::session::Error;
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::{POINT, v1};
 use lectern_test_kit::screens::Harness;
-use lectern_tui_kit::remote::Failure;
 
 use super::{AddQuestion, BuilderScreen, Part, QuizAndBank, SaveQuestion, half_done};
 use crate::app::Instructor;
@@ -76,8 +75,7 @@ fn new_criterion_joins_a_colleagues_change() {
     program.keys("ctrl-s");
     fake.rubric.rubric.criteria.pop();
     fake.rubric.rubric.revision = 2;
-    let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("changed") };
-    program.answer_change::<v1::SetRubricRequest>(Err(stale));
+    program.answer_change::<v1::SetRubricRequest>(Err(data::stale_with("changed")));
     program.serve(&mut fake);
     keys(&mut program, &mut fake, "ctrl-s");
     let saved: v1::SetRubricRequest = program.last();

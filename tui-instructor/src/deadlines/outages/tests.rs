@@ -1,12 +1,11 @@
 use jiff::tz::{TimeZone, offset};
 use lectern_proto::v1;
 use lectern_test_kit::screens::Harness;
-use lectern_tui_kit::remote::Failure;
 
 use super::command::{full_disks_warning, longer_outage_warning, stated_period};
 use super::keys::{EXTEND, MORE_TIME};
 use super::{CourseOutages, HOUR, OutageList, Plan, PlannedMoves, default_extension_seconds};
-use crate::tests::fake::{Call, Fake, NOW, Scenario, dates};
+use crate::tests::fake::{Call, Fake, NOW, Scenario, data, dates};
 use crate::tests::{keys, signed_in, start_on};
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
@@ -40,8 +39,7 @@ fn extends_by_the_shown_plan_and_plans_again_after_a_conflict() {
     assert_eq!((request.extension.unwrap().extra_seconds, &*request.digest), (5 * HOUR, "d"));
 
     let plans = program.sent::<Plan>().len();
-    let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("changed") };
-    program.answer_change::<v1::ExtendForOutageRequest>(Err(stale));
+    program.answer_change::<v1::ExtendForOutageRequest>(Err(data::stale_with("changed")));
     assert_eq!(program.sent::<Plan>().len(), plans + 1);
 }
 

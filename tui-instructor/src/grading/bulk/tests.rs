@@ -1,10 +1,9 @@
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::{POINT, v1};
-use lectern_tui_kit::remote::Failure;
 
 use super::{BulkChange, PastChanges, PreviewChange};
 use crate::tests::fake::data::grade_changes;
-use crate::tests::fake::{Call, Fake};
+use crate::tests::fake::{Call, Fake, data};
 use crate::tests::{keys, start_and_press};
 use crate::ui::import::Preview;
 
@@ -19,15 +18,9 @@ pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
 }
 
 fn preview(query: &PreviewChange, plan: u8) -> Preview<BulkChange> {
-    let row = |line, action: v1::ImportAction, subject: &str, message: &str| v1::ImportRow {
-        line,
-        action: action.into(),
-        subject: subject.into(),
-        message: message.into(),
-    };
     let rows = vec![
-        row(2, v1::ImportAction::Update, "Chen Ning hw1", "9 becomes 7"),
-        row(3, v1::ImportAction::Unchanged, "Ada Lovelace hw1", "stays 8: was changed since"),
+        data::import_row(2, v1::ImportAction::Update, "Chen Ning hw1", "9 becomes 7"),
+        data::import_row(3, v1::ImportAction::Unchanged, "Ada Lovelace hw1", "stays 8: was changed since"),
     ];
     let planned = Some(v1::ChangeGradesRequest { plan: vec![plan], ..Default::default() });
     Preview {
@@ -54,8 +47,7 @@ fn curve_can_subtract_points() {
 fn stale_curve_preview_is_reloaded() {
     let (mut program, mut fake) = start_and_press("enter 6 u enter");
     program.keys("ctrl-s");
-    let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("grades changed since you looked") };
-    program.answer_change::<BulkChange>(Err(stale));
+    program.answer_change::<BulkChange>(Err(data::stale_with("grades changed since you looked")));
     program.serve_with(&mut fake, |call| call.query(|query: &PreviewChange| preview(query, 2)));
     program.assert_shows("Failed: grades changed since you looked");
     keys(&mut program, &mut fake, "ctrl-s");

@@ -6,7 +6,7 @@ use lectern_tui_kit::remote::Failure;
 use super::Roster;
 use super::import::{ImportRosters, PreviewImport};
 use super::new_person::AddNewPerson;
-use crate::tests::fake::data::people;
+use crate::tests::fake::data::{import_row, people};
 use crate::tests::fake::{Call, Fake, NOW, person};
 use crate::tests::{keys, signed_in, start_and_press};
 use crate::ui::import::{Preview, PreviewScreen};
@@ -25,12 +25,6 @@ pub fn answer(call: &mut Call<'_>, _fake: &mut Fake) {
 }
 
 fn preview() -> Preview<ImportRosters> {
-    let row = |line: u64, action: v1::ImportAction, message: &str| v1::ImportRow {
-        line,
-        action: action.into(),
-        subject: person(usize::try_from(line).unwrap_or(0)).username,
-        message: message.into(),
-    };
     let change = ImportRosters(vec![v1::ImportRosterRequest {
         course: "cs101".into(),
         enrollments_csv: b"course_id,user_id,role,section_id,status\n".to_vec(),
@@ -39,8 +33,8 @@ fn preview() -> Preview<ImportRosters> {
     Preview {
         change,
         rows: vec![
-            row(2, v1::ImportAction::Create, "will be invited and enrolled as student"),
-            row(3, v1::ImportAction::Unchanged, "takes part already"),
+            import_row(2, v1::ImportAction::Create, &person(2).username, "will be invited and enrolled as student"),
+            import_row(3, v1::ImportAction::Unchanged, &person(3).username, "takes part already"),
         ],
         counts: vec![(1, "invited"), (1, "enrolled"), (1, "unchanged")],
     }

@@ -2,15 +2,13 @@ use lectern_proto::v1;
 
 use super::{Student, StudentGrades, StudentReport};
 use crate::tests::fake::data::{allowances, gradebook, people, thread};
-use crate::tests::fake::{Call, Fake, NOW, event};
+use crate::tests::fake::{Call, DAY, Fake, NOW, event};
 use crate::tests::start_and_press;
 
 pub fn answer(call: &mut Call<'_>, fake: &mut Fake) {
     call.query(|_: &Student| fake.if_busy(student));
     call.query(|_: &StudentGrades| fake.if_busy(student));
 }
-
-const DAY: i64 = 24 * 3_600_000;
 
 /// Returns the report on the student Ada, who enrolled after hw1 and hw2 were due and has an extension for hw5.
 fn student() -> StudentReport {

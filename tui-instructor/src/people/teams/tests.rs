@@ -1,12 +1,11 @@
 use lectern_proto::v1;
 use lectern_test_kit::screens::Harness;
-use lectern_tui_kit::remote::Failure;
 
 use super::import::PreviewImport;
 use super::{Overview, TeamSets, Teams};
 use crate::app::Instructor;
 use crate::tests::fake::teams::{team_sets, teams};
-use crate::tests::fake::{Call, Fake, person};
+use crate::tests::fake::{Call, Fake, data, person};
 use crate::tests::start_and_press;
 use crate::ui::import::Preview;
 
@@ -21,12 +20,6 @@ type SetTeam = v1::SetTeamRequest;
 
 /// Returns the preview of a team import in which one student moves and one is unchanged.
 fn preview(course: &str, team_set: &str) -> Preview<v1::ImportTeamsRequest> {
-    let row = |index: u64, action: v1::ImportAction, message: &str| v1::ImportRow {
-        line: index + 2,
-        action: action.into(),
-        subject: person(usize::try_from(index).unwrap_or(0)).username,
-        message: message.into(),
-    };
     let request = v1::ImportTeamsRequest {
         course: course.into(),
         team_set: team_set.into(),
@@ -36,8 +29,8 @@ fn preview(course: &str, team_set: &str) -> Preview<v1::ImportTeamsRequest> {
     Preview {
         change: request,
         rows: vec![
-            row(0, v1::ImportAction::Update, "moves from Team 1 to Team 2"),
-            row(1, v1::ImportAction::Unchanged, "is in Team 2"),
+            data::import_row(2, v1::ImportAction::Update, &person(0).username, "moves from Team 1 to Team 2"),
+            data::import_row(3, v1::ImportAction::Unchanged, &person(1).username, "is in Team 2"),
         ],
         counts: vec![(1, "moved"), (1, "unchanged")],
     }
@@ -46,8 +39,7 @@ fn preview(course: &str, team_set: &str) -> Preview<v1::ImportTeamsRequest> {
 /// Saves the open form, as if another user had saved first.
 fn save_with_conflict(program: &mut Harness<Instructor>) {
     program.keys("ctrl-s");
-    let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("Team 1 is not as you saw it") };
-    program.answer_change::<SetTeam>(Err(stale));
+    program.answer_change::<SetTeam>(Err(data::stale_with("Team 1 is not as you saw it")));
 }
 
 #[test]

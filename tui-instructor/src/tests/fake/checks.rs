@@ -28,14 +28,18 @@ pub fn results() -> Vec<v1::Check> {
 /// Returns a finished rerun of the automatic tests, whose new scores haven't been applied yet.
 pub fn rerun() -> RerunStatus {
     let rerun = v1::Rerun { version: 2, total: 14, done: 14, up: 2, down: 1, same: 11, ..Default::default() };
-    let score = v1::ScoreChange {
+    let impact = Impact { down: 1, scores: vec![lowered_score()], ..Impact::default() };
+    RerunStatus { version: 2, runners: 1, rerun: Some(rerun), impact: Some(impact), left_alone: None }
+}
+
+/// Returns the change of a posted score from 9 to 7.
+pub fn lowered_score() -> v1::ScoreChange {
+    v1::ScoreChange {
         student: Some(person(0)),
         assignment_slug: "hw1".into(),
         before: Some(9 * POINT),
         after: Some(7 * POINT),
         posted: true,
         ..Default::default()
-    };
-    let impact = Impact { down: 1, scores: vec![score], ..Impact::default() };
-    RerunStatus { version: 2, runners: 1, rerun: Some(rerun), impact: Some(impact), left_alone: None }
+    }
 }

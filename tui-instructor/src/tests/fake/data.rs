@@ -1,6 +1,7 @@
 //! Fixtures for the fake cluster: courses, people, submissions, grades and messages.
 
 use lectern_proto::{POINT, v1};
+use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::shared::material;
 
 use super::{DAY, HOUR, NOW};
@@ -30,7 +31,7 @@ pub fn person(index: usize) -> v1::PersonRef {
     }
 }
 
-fn grace() -> v1::PersonRef {
+pub fn grace() -> v1::PersonRef {
     v1::PersonRef { username: "grace".into(), name: "Grace Hopper".into(), ..Default::default() }
 }
 
@@ -506,8 +507,17 @@ pub fn library() -> material::Library {
     }
 }
 
+/// Returns a row of an import's preview.
+pub fn import_row(line: u64, action: v1::ImportAction, subject: &str, message: &str) -> v1::ImportRow {
+    v1::ImportRow { line, action: action.into(), subject: subject.into(), message: message.into() }
+}
+
 /// Returns the refusal of a change that is based on an old revision.
-pub fn stale() -> lectern_tui_kit::remote::Failure {
-    use lectern_tui_kit::remote::Failure;
-    Failure { reason: "STALE_REVISION".into(), ..Failure::local("somebody else changed it") }
+pub fn stale() -> Failure {
+    stale_with("somebody else changed it")
+}
+
+/// Like [`stale`], with the server's own message.
+pub fn stale_with(message: &str) -> Failure {
+    Failure { reason: "STALE_REVISION".into(), ..Failure::local(message) }
 }

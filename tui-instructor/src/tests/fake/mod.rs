@@ -28,7 +28,7 @@ use crate::grading::marking::grade_drafts::Drafts;
 /// Tue 24 Nov 2026, 12:00 UTC.
 pub const NOW: i64 = 1_795_521_600_000;
 pub const HOUR: i64 = 3_600_000;
-const DAY: i64 = 24 * HOUR;
+pub const DAY: i64 = 24 * HOUR;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Scenario {

@@ -3,6 +3,7 @@
 use lectern_proto::v1::{ItemContent, ItemKind, ItemOption, QuizAttemptState};
 use lectern_proto::{POINT, v1};
 
+use super::data::import_row;
 use super::{HOUR, NOW, person};
 use crate::assignments::blueprint::Blueprint;
 use crate::quizzes::bank;
@@ -139,16 +140,10 @@ pub fn attempt(user: &str, attempt: u32) -> v1::QuizAttempt {
 /// Returns the preview of a question import. One question is added, and one is skipped because its kind is unsupported.
 pub fn preview(course: &str, topics: &[String]) -> Preview<v1::CreateItemsRequest> {
     let item = ItemContent { topics: topics.to_vec(), ..items().swap_remove(0).content.unwrap_or_default() };
-    let row = |line: u64, action: v1::ImportAction, subject: &str, message: &str| v1::ImportRow {
-        line,
-        action: action.into(),
-        subject: subject.into(),
-        message: message.into(),
-    };
     Preview {
         rows: vec![
-            row(0, v1::ImportAction::Create, "choice", &item.prompt),
-            row(9, v1::ImportAction::Unspecified, "", "an essay is handed in, and not asked in a quiz"),
+            import_row(0, v1::ImportAction::Create, "choice", &item.prompt),
+            import_row(9, v1::ImportAction::Unspecified, "", "an essay is handed in, and not asked in a quiz"),
         ],
         counts: vec![(1, "added"), (1, "left out")],
         change: bank::add(course, vec![item]),

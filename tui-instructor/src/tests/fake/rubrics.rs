@@ -7,6 +7,7 @@ use lectern_proto::{POINT, v1};
 use lectern_tui_kit::remote::Failure;
 
 use super::NOW;
+use super::data::{grace, stale_with};
 
 /// The fake cluster's grading state: the rubric, the students' rubric scores, other graders and line comments.
 #[derive(Default)]
@@ -35,10 +36,6 @@ pub fn progress() -> v1::GetGradingProgressResponse {
     };
     let graders = vec![grader("grace", "Grace Hopper", 10, 4, Some(82_500)), grader("tom", "Tom Thumb", 9, 0, None)];
     v1::GetGradingProgressResponse { graders, unassigned: 1 }
-}
-
-fn grace() -> v1::PersonRef {
-    v1::PersonRef { username: "grace".into(), name: "Grace Hopper".into(), ..Default::default() }
 }
 
 /// Returns two saved comments, one private and one shared.
@@ -161,7 +158,7 @@ impl Rubrics {
                     "Tom Thumb (tom) marked `{}` in between and gave 0; look at it, then mark it anew",
                     criterion.title
                 );
-                return Err(Failure { reason: "STALE_REVISION".into(), ..Failure::local(&message) });
+                return Err(stale_with(&message));
             }
             let level_points = arithmetic::points(criterion, |key| change.levels.iter().any(|level| level == key));
             let mark = v1::CriterionMark {
