@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, Words};
+use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord};
 use lectern_proto::v1::{self, EventKind};
 
 use crate::access::prelude::*;
@@ -82,24 +82,15 @@ pub(crate) fn post_grades(tx: &mut Tx<'_, '_>, request: &v1::PostGradesRequest) 
     }
 
     let names = grade::names_for_audit(tx.store, chosen.keys())?;
-    write_audit(tx, &access, &assignment, action, &names);
+    let subject = format!("{}/{}", access.course.slug, assignment.slug);
+    let (audit_action, before, after) = match action {
+        Action::Post => ("grade.post", "hidden", audit_messages::grades_posted(&names)),
+        Action::Hide => ("grade.hide", "posted", audit_messages::grades_hidden(&names)),
+    };
+    audit::Entry::new(course_id, audit_action, &subject).before(&before).after(&after).write(tx);
+
     let changed = u32::try_from(chosen.len()).expect("MAX_POSTED fits in u32");
     Ok(v1::PostGradesResponse { changed, awaiting_tests })
-}
-
-fn write_audit(
-    tx: &mut Tx<'_, '_>,
-    access: &CourseAccess,
-    assignment: &AssignmentRecord,
-    action: Action,
-    names: &Words,
-) {
-    let subject = format!("{}/{}", access.course.slug, assignment.slug);
-    let (action, before, after) = match action {
-        Action::Post => ("grade.post", "hidden", audit_messages::grades_posted(names)),
-        Action::Hide => ("grade.hide", "posted", audit_messages::grades_hidden(names)),
-    };
-    audit::Entry::new(access.course.id(), action, &subject).before(&before).after(&after).write(tx);
 }
 
 /// Returns the grades that posting (or hiding) the whole assignment would change, by user id. Counts those that it
