@@ -85,6 +85,6 @@ pub use store::paging::PageRequest;
 pub use store::refusal::{Failure, Reason, Refusal, Result, refuse};
 pub use store::tables::{ALL_TABLES, Table};
 pub use store::{
-    DecodeShared, Order, Rows, SharedRecord, Store, StoreError, StoreExt, decode, encode, ids, keys, limits, lookup,
-    memo, memory, phrases, prefix_end, prelude, record_body, shapes, tables, validate,
+    DecodeShared, Order, Rows, SharedRecord, Store, StoreError, StoreExt, StoreResult, decode, encode, ids, keys,
+    limits, lookup, memo, memory, phrases, prefix_end, prelude, record_body, shapes, tables, validate,
 };

@@ -5,7 +5,7 @@ use std::ops::Bound;
 
 use crate::store::overlay::Change;
 use crate::store::tables::Table;
-use crate::store::{Order, Rows, Store, StoreError};
+use crate::store::{Order, Rows, Store, StoreResult};
 
 /// A `Store` that keeps each table in a `BTreeMap`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -40,21 +40,14 @@ impl MemoryStore {
 }
 
 impl Store for MemoryStore {
-    fn value(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
+    fn value(&self, table: Table, key: &[u8]) -> StoreResult<Option<Vec<u8>>> {
         let value = self.tables.get(&table).and_then(|rows| rows.get(key));
         #[cfg(test)]
         self.probe.count_read(1, value.map_or(0, Vec::len));
         Ok(value.cloned())
     }
 
-    fn range(
-        &self,
-        table: Table,
-        from: &[u8],
-        to: Option<&[u8]>,
-        order: Order,
-        limit: usize,
-    ) -> Result<Rows, StoreError> {
+    fn range(&self, table: Table, from: &[u8], to: Option<&[u8]>, order: Order, limit: usize) -> StoreResult<Rows> {
         if to.is_some_and(|to| from >= to) {
             return Ok(Rows::new());
         }

@@ -100,11 +100,11 @@ pub type DecodeShared = fn(Table, &[u8]) -> StoreResult<SharedRecord>;
 /// Implemented by RocksDB snapshots, by the overlay of a running command, and by an in-memory map for tests.
 pub trait Store {
     /// Returns the value of `key`.
-    fn value(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError>;
+    fn value(&self, table: Table, key: &[u8]) -> StoreResult<Option<Vec<u8>>>;
 
     /// Calls `visit` with the value of `key`, if it exists. Implementations can override this to avoid copying the
     /// value.
-    fn visit_value(&self, table: Table, key: &[u8], visit: &mut dyn FnMut(&[u8])) -> Result<(), StoreError> {
+    fn visit_value(&self, table: Table, key: &[u8], visit: &mut dyn FnMut(&[u8])) -> StoreResult<()> {
         if let Some(value) = self.value(table, key)? {
             visit(&value);
         }
@@ -119,24 +119,17 @@ pub trait Store {
     }
 
     /// Returns whether `key` exists. Implementations can override this to answer without the value.
-    fn has_key(&self, table: Table, key: &[u8]) -> Result<bool, StoreError> {
+    fn has_key(&self, table: Table, key: &[u8]) -> StoreResult<bool> {
         let mut found = false;
         self.visit_value(table, key, &mut |_| found = true)?;
         Ok(found)
     }
 
     /// Returns up to `limit` rows with `from <= key < to`, in `order`. If `to` is `None`, there is no upper bound.
-    fn range(
-        &self,
-        table: Table,
-        from: &[u8],
-        to: Option<&[u8]>,
-        order: Order,
-        limit: usize,
-    ) -> Result<Rows, StoreError>;
+    fn range(&self, table: Table, from: &[u8], to: Option<&[u8]>, order: Order, limit: usize) -> StoreResult<Rows>;
 
     /// Returns the format of the state, or 0 if the cluster hasn't been founded.
-    fn feature_level(&self) -> Result<u32, StoreError> {
+    fn feature_level(&self) -> StoreResult<u32> {
         lookup::feature_level(self)
     }
 
@@ -160,7 +153,7 @@ pub trait Store {
 /// Typed reads and prefix scans, available on every [`Store`].
 pub trait StoreExt: Store {
     /// Returns the decoded record at `key`.
-    fn get<M: Message + Default, T: Holds<M>>(&self, table: T, key: T::Key<'_>) -> Result<Option<M>, StoreError> {
+    fn get<M: Message + Default, T: Holds<M>>(&self, table: T, key: T::Key<'_>) -> StoreResult<Option<M>> {
         let table: Table = table.into();
         let mut record = None;
         self.visit_value(table, &key.into_buffer(), &mut |bytes| record = Some(decode(table, bytes)))?;
@@ -179,17 +172,17 @@ pub trait StoreExt: Store {
     }
 
     /// Returns the undecoded value at `key`. Used for indexes and file chunks.
-    fn get_raw<T: Keyed>(&self, table: T, key: T::Key<'_>) -> Result<Option<Vec<u8>>, StoreError> {
+    fn get_raw<T: Keyed>(&self, table: T, key: T::Key<'_>) -> StoreResult<Option<Vec<u8>>> {
         self.value(table.into(), &key.into_buffer())
     }
 
     /// Returns whether `key` exists.
-    fn contains<T: Keyed>(&self, table: T, key: T::Key<'_>) -> Result<bool, StoreError> {
+    fn contains<T: Keyed>(&self, table: T, key: T::Key<'_>) -> StoreResult<bool> {
         self.has_key(table.into(), &key.into_buffer())
     }
 
     /// Returns whether any key starts with `prefix`.
-    fn contains_prefix<T: Keyed>(&self, table: T, prefix: impl Prefix<T>) -> Result<bool, StoreError> {
+    fn contains_prefix<T: Keyed>(&self, table: T, prefix: impl Prefix<T>) -> StoreResult<bool> {
         Ok(!self.prefix(table, prefix, None, Order::Ascending, 1)?.is_empty())
     }
 
@@ -199,13 +192,13 @@ pub trait StoreExt: Store {
         table: T,
         prefix: impl Prefix<T>,
         limit: usize,
-    ) -> Result<Vec<M>, StoreError> {
+    ) -> StoreResult<Vec<M>> {
         let rows = self.prefix(table, prefix, None, Order::Ascending, limit)?;
         rows.into_iter().map(|(_, bytes)| decode(table.into(), &bytes)).collect()
     }
 
     /// Returns the first `limit` keys under `prefix`, in ascending order.
-    fn keys<T: Keyed>(&self, table: T, prefix: impl Prefix<T>, limit: usize) -> Result<Vec<Vec<u8>>, StoreError> {
+    fn keys<T: Keyed>(&self, table: T, prefix: impl Prefix<T>, limit: usize) -> StoreResult<Vec<Vec<u8>>> {
         Ok(self.prefix(table, prefix, None, Order::Ascending, limit)?.into_iter().map(|(key, _)| key).collect())
     }
 
@@ -219,7 +212,7 @@ pub trait StoreExt: Store {
         after: Option<&[u8]>,
         order: Order,
         limit: usize,
-    ) -> Result<Rows, StoreError> {
+    ) -> StoreResult<Rows> {
         let table: Table = table.into();
         let prefix = &*prefix.into_bytes();
         let end = prefix_end(prefix);
@@ -245,7 +238,7 @@ pub trait StoreExt: Store {
         after: Option<&[u8]>,
         order: Order,
         limit: usize,
-    ) -> Result<Vec<(Vec<u8>, M)>, StoreError> {
+    ) -> StoreResult<Vec<(Vec<u8>, M)>> {
         self.prefix(table, prefix, after, order, limit)?
             .into_iter()
             .map(|(key, bytes)| Ok((key, decode(table.into(), &bytes)?)))
@@ -278,7 +271,7 @@ pub fn record_body(bytes: &[u8]) -> Option<&[u8]> {
 }
 
 /// Decodes a stored record. `table` is only used in errors.
-pub fn decode<M: Message + Default>(table: Table, bytes: &[u8]) -> Result<M, StoreError> {
+pub fn decode<M: Message + Default>(table: Table, bytes: &[u8]) -> StoreResult<M> {
     match bytes.split_first() {
         Some((&RECORD_FORMAT, body)) => {
             M::decode(body).map_err(|problem| StoreError::Damaged { table, problem: problem.to_string() })

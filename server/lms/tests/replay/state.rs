@@ -1,7 +1,7 @@
 //! The state that recorded commands are applied to.
 
 use lectern_lms::memory::MemoryStore;
-use lectern_lms::{ALL_TABLES, Order, Rows, Store, StoreError, Table};
+use lectern_lms::{ALL_TABLES, Order, Rows, Store, StoreResult, Table};
 
 /// Tables in memory, with the term simulator's limit on the size of a job's batches.
 pub struct State {
@@ -16,18 +16,11 @@ impl Default for State {
 }
 
 impl Store for State {
-    fn value(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
+    fn value(&self, table: Table, key: &[u8]) -> StoreResult<Option<Vec<u8>>> {
         self.tables.value(table, key)
     }
 
-    fn range(
-        &self,
-        table: Table,
-        from: &[u8],
-        to: Option<&[u8]>,
-        order: Order,
-        limit: usize,
-    ) -> Result<Rows, StoreError> {
+    fn range(&self, table: Table, from: &[u8], to: Option<&[u8]>, order: Order, limit: usize) -> StoreResult<Rows> {
         self.tables.range(table, from, to, order, limit)
     }
 

@@ -12,7 +12,7 @@ use crate::rules::recorded_texts;
 use crate::store::limits::{IDEMPOTENCY_KEY_CHARS, IDEMPOTENCY_MS};
 use crate::store::overlay::Overlay;
 use crate::store::prelude::*;
-use crate::store::refusal::{self};
+use crate::store::refusal;
 use crate::store::{StoreError, decode, encode};
 
 /// The number of log entries between two sweeps for expired records.
@@ -59,7 +59,7 @@ pub fn record(
     outcome: &Outcome,
     short_response: Option<Vec<u8>>,
     events: &[Event],
-) -> Result<(), StoreError> {
+) -> StoreResult<()> {
     let key = &command.idempotency_key;
     if key.is_empty() || actor.user_id().is_empty() {
         return Ok(());
@@ -90,7 +90,7 @@ pub fn record(
 ///
 /// A round scans the table from the first key to the last. Rounds are separated by a pause of half of `IDEMPOTENCY_MS`.
 /// Scanning each record a few times is cheaper than maintaining an index by time.
-pub fn delete_expired(store: &mut Overlay<'_>, now_ms: i64) -> Result<(), StoreError> {
+pub fn delete_expired(store: &mut Overlay<'_>, now_ms: i64) -> StoreResult<()> {
     let mut round = store.get(tables::OutcomeRounds, ROUND_KEY)?.unwrap_or_default();
     let is_between_rounds = round.after.is_empty();
     if is_between_rounds && now_ms < round.next_at_ms {

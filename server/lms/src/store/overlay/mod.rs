@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::ops::Bound;
 
 use crate::store::tables::Table;
-use crate::store::{DecodeShared, Order, Rows, SharedRecord, Store, StoreError, StoreResult, lookup};
+use crate::store::{DecodeShared, Order, Rows, SharedRecord, Store, StoreResult, lookup};
 
 /// A write or deletion of one key.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -191,18 +191,18 @@ fn in_range<'a>(
 }
 
 impl Store for Overlay<'_> {
-    fn value(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
+    fn value(&self, table: Table, key: &[u8]) -> StoreResult<Option<Vec<u8>>> {
         match self.changed(table, key) {
             Some((_, value)) => Ok(value.map(<[u8]>::to_vec)),
             None => self.base.value(table, key),
         }
     }
 
-    fn has_key(&self, table: Table, key: &[u8]) -> Result<bool, StoreError> {
+    fn has_key(&self, table: Table, key: &[u8]) -> StoreResult<bool> {
         self.changed(table, key).map_or_else(|| self.base.has_key(table, key), |(_, value)| Ok(value.is_some()))
     }
 
-    fn visit_value(&self, table: Table, key: &[u8], visit: &mut dyn FnMut(&[u8])) -> Result<(), StoreError> {
+    fn visit_value(&self, table: Table, key: &[u8], visit: &mut dyn FnMut(&[u8])) -> StoreResult<()> {
         match self.changed(table, key) {
             Some((_, value)) => value.into_iter().for_each(visit),
             None => self.base.visit_value(table, key, visit)?,
@@ -217,14 +217,7 @@ impl Store for Overlay<'_> {
         }
     }
 
-    fn range(
-        &self,
-        table: Table,
-        from: &[u8],
-        to: Option<&[u8]>,
-        order: Order,
-        limit: usize,
-    ) -> Result<Rows, StoreError> {
+    fn range(&self, table: Table, from: &[u8], to: Option<&[u8]>, order: Order, limit: usize) -> StoreResult<Rows> {
         let mut changes = self.changes(table, from, to, order).peekable();
         if changes.peek().is_none() {
             return self.base.range(table, from, to, order, limit);
