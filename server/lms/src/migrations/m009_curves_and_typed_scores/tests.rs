@@ -6,7 +6,7 @@ use lectern_proto::v1::{self, grade_rule::How};
 use prost::Message;
 
 use super::records::{Curve, Curved, Grade, Marking, Replaced};
-use crate::fixture::{Class, cs101, on};
+use crate::fixture::{Class, cs101};
 use crate::migrations::rows;
 use crate::records::grade;
 use crate::requests::grading::rubrics::fixture::RubricFixture;
@@ -14,10 +14,7 @@ use crate::store::overlay::Overlay;
 use crate::store::prelude::*;
 
 fn key(class: &Class, user: &str) -> Vec<u8> {
-    let store = &class.world.store;
-    let assignment = lookup::assignment(store, class.course_id(), "hw1").unwrap().unwrap();
-    let user_id = lookup::user(store, user).unwrap().unwrap().user.unwrap().user_id;
-    [assignment.assignment_id, user_id].concat().into_bytes()
+    tables::Grades.key((class.assignment_record("hw1").id(), &*class.world.user_id(user)))
 }
 
 fn edit<M: Message + Default>(class: &mut Class, table: Table, key: &[u8], change: impl FnOnce(&mut M)) {
@@ -29,9 +26,7 @@ fn edit<M: Message + Default>(class: &mut Class, table: Table, key: &[u8], chang
 }
 
 fn stored(class: &Class, user: &str) -> Option<(i64, u64)> {
-    let key = String::from_utf8(key(class, user)).unwrap();
-    let (assignment_id, user_id) = key.split_at(key.len() / 2);
-    let grade = grade::grade(&class.world.store, AssignmentId::new(assignment_id), UserId::new(user_id)).unwrap()?;
+    let grade = class.stored_grade("hw1", user)?;
     Some((grade::score(&grade) / POINT, grade.revision))
 }
 
@@ -40,10 +35,7 @@ fn scores<const N: usize>(class: &Class, users: [&str; N]) -> [i64; N] {
 }
 
 fn give(class: &mut Class, user: &str, attempt: u32, points: i64) {
-    let base_revision = stored(class, user).map_or(0, |(_, revision)| revision);
-    let score = points * POINT;
-    let request =
-        v1::SetGradeRequest { user: user.into(), score, attempt, base_revision, keep_curve: true, ..on("hw1") };
+    let request = v1::SetGradeRequest { keep_curve: true, ..class.grade_request("hw1", user, attempt, points) };
     class.send("ines", request).unwrap();
 }
 
@@ -128,8 +120,7 @@ fn each_grade_keeps_its_own_order_of_curves() {
 
 #[test]
 fn typed_total_stands_and_its_rubric_gets_the_adjustment_back() {
-    let mut fixture = RubricFixture::new();
-    fixture.mark_all("ada");
+    let mut fixture = RubricFixture::marked();
     let class = &mut fixture.class;
     give(class, "ada", 1, 4);
 

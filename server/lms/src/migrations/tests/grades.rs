@@ -3,8 +3,9 @@
 use lectern_grading::Percent;
 use lectern_proto::POINT;
 use lectern_proto::v1::change_grades_request::What;
-use lectern_proto::v1::{self, CourseState, GradingPolicy, LateInterval, NotificationKind};
+use lectern_proto::v1::{self, CourseState, GradingPolicy, NotificationKind};
 
+use crate::fixture::late::daily;
 use crate::fixture::{Class, HOUR_MS, cs101, on};
 use crate::store::{StoreExt, tables};
 
@@ -28,8 +29,7 @@ fn adas_row(class: &Class) -> v1::GradebookRow {
 }
 
 fn is_told_of_corrections(class: &Class) -> bool {
-    let notifications = class.view_of("ines").notifications().unwrap();
-    notifications.iter().any(|it| it.kind() == NotificationKind::GradesCorrected)
+    class.view_of("ines").is_notified(NotificationKind::GradesCorrected)
 }
 
 /// In release 0.3.0, a bonus group could add more than its weight.
@@ -145,7 +145,7 @@ fn reopened_course_keeps_its_grades_until_the_rules_change() {
     class.advance(0);
     class.by("ines").set_course_state(CourseState::Available).unwrap();
 
-    class.set_policy(late_policy(10)).unwrap();
+    class.set_policy(daily(10, 0)).unwrap();
     assert_final_grade(&class, 5_364);
 
     let levels = vec![v1::GradingLevel { name: "P".into(), from: 0 }];
@@ -184,16 +184,11 @@ fn running_course_is_told_of_other_drops() {
     assert!(is_told_of_corrections(&class));
 }
 
-fn late_policy(percent_per_day: u32) -> GradingPolicy {
-    let late = v1::LatePolicy { deduct: percent_per_day * 100, interval: LateInterval::Day.into(), floor: 0 };
-    GradingPolicy { late: Some(late), ..GradingPolicy::default() }
-}
-
 /// Returns a class in which Ada got 90 points for work that was a day late, and lost 20 of them.
 fn class_with_late_work() -> Class {
     let mut class = Class::new();
     class.assignment("hw1", 100, |settings| settings.post_manually = false);
-    class.set_policy(late_policy(20)).unwrap();
+    class.set_policy(daily(20, 0)).unwrap();
     class.advance(2 * HOUR_MS);
     class.submit("ada", "hw1", "late", "").unwrap();
     class.by("ines").grade_attempt("hw1", "ada", 1, 90).unwrap();
@@ -202,7 +197,7 @@ fn class_with_late_work() -> Class {
 
 /// Gives the grades the shape of release 0.2.0, in which a new late policy only applied to new grades. Converts them.
 fn convert_old_grades(class: &mut Class, percent_per_day: u32) {
-    class.world.edit_all(tables::GradingPolicies, |record| record.policy = Some(late_policy(percent_per_day)));
+    class.world.edit_all(tables::GradingPolicies, |record| record.policy = Some(daily(percent_per_day, 0)));
     class.world.edit_all(tables::Grades, |grade| grade.points_possible = 0);
     class.world.edit_all(tables::BulkGrades, |saved| saved.before.as_mut().unwrap().points_possible = 0);
     class.world.convert_from(9);
@@ -240,9 +235,9 @@ fn hidden_old_grade_stays_too() {
     convert_old_grades(&mut class, 30);
     assert_eq!(adas_score(&class), (70, true));
 
-    class.set_policy(late_policy(40)).unwrap();
+    class.set_policy(daily(40, 0)).unwrap();
     assert_eq!(adas_score(&class), (70, true));
-    class.set_policy(late_policy(10)).unwrap();
+    class.set_policy(daily(10, 0)).unwrap();
     assert_eq!(adas_score(&class), (80, false));
 }
 

@@ -9,7 +9,7 @@ use prost::Message;
 use crate::fixture::files::{chunk, declare, submit_body};
 use crate::fixture::{Class, HOUR_MS, on};
 use crate::migrations::{is_current, refused_commands, replay};
-use crate::requests::checks::fixture::{CheckFixture, graded, report};
+use crate::requests::checks::fixture::{CheckFixture, report};
 use crate::requests::quizzes::fixture::{Exam, chosen};
 use crate::store::lookup;
 use crate::store::memory::MemoryStore;
@@ -112,8 +112,7 @@ fn next_conversion_clears_the_list() {
 #[test]
 fn work_with_a_refused_result_is_tested_again() {
     for (is_leased, has_result) in [(false, true), (true, true), (true, false)] {
-        let mut checked = CheckFixture::new(graded());
-        checked.submit("ada", "7");
+        let mut checked = CheckFixture::with_submission();
         let check_id = checked.check("ines", "ada").unwrap().check_id;
         if is_leased {
             checked.lease("rita", 1).remove(0);

@@ -82,8 +82,7 @@ fn staff_can_choose_attempt_after_posting() {
     assert_eq!((counted.attempt, counted.chosen_by()), (1, ChosenBy::Staff));
     assert_eq!(resubmit(&mut checked, "7"), Some((10, 1)));
 
-    checked.class.move_to("bob", "B");
-    checked.class.limit_to("tom", &["B"]);
+    checked.class.put_in_toms_section("bob", "B");
     assert_eq!(choose(&mut checked.class, "tom", "ada", 2).unwrap_err(), "NOT_FOUND");
 }
 

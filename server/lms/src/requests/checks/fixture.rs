@@ -56,6 +56,13 @@ impl CheckFixture {
         checked
     }
 
+    /// Returns a class with graded tests, in which ada's submission "7" waits for its check.
+    pub(crate) fn with_submission() -> Self {
+        let mut checked = Self::new(graded());
+        checked.submit("ada", "7");
+        checked
+    }
+
     pub(crate) fn without_checker() -> Self {
         let mut class = Class::new();
         class.assignment("hw1", 10, |settings| {

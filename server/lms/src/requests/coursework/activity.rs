@@ -130,8 +130,7 @@ mod tests {
     fn ta_sees_only_own_sections() {
         let mut fixture = CheckFixture::new(graded());
         submit_and_check(&mut fixture, &[("ada", "day"), ("bob", "hour")]);
-        fixture.class.move_to("ada", "Lab A");
-        fixture.class.limit_to("tom", &["Lab A"]);
+        fixture.class.put_in_toms_section("ada", "Lab A");
         assert_eq!(ask(&fixture, "tom").unwrap().submitted_at_ms.len(), 1);
         assert_eq!(failures(&fixture, "tom"), ["day 1"]);
     }

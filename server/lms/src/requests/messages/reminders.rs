@@ -112,8 +112,7 @@ mod tests {
     fn limited_ta_reminds_only_own_sections() {
         let mut class = Class::with_hw1();
         class.move_to("ada", "A");
-        class.move_to("bob", "B");
-        class.limit_to("tom", &["B"]);
+        class.put_in_toms_section("bob", "B");
 
         assert_eq!(remind(&mut class, "tom", "A"), None);
         assert_eq!(remind(&mut class, "tom", ""), Some(1));

@@ -118,6 +118,13 @@ impl Exam {
         exam
     }
 
+    /// Returns an exam in which ada has begun her first attempt.
+    pub(crate) fn started() -> Self {
+        let mut exam = Self::new();
+        exam.start("ada").unwrap();
+        exam
+    }
+
     /// Replaces the quiz's questions and settings.
     pub(crate) fn set(&mut self, settings: QuizSettings) -> RunResult<v1::SetQuizResponse> {
         let base_revision = self.quiz("tom").revision;

@@ -27,8 +27,7 @@ fn set_visibility(exam: &mut Exam, scores: ResultsWhen, answers: ResultsWhen) {
 
 #[test]
 fn running_attempt_hides_right_answers() {
-    let mut exam = Exam::new();
-    exam.start("ada").unwrap();
+    let mut exam = Exam::started();
     exam.save("ada", (1, 1), chosen(&[2]), 0).unwrap();
     let attempt = exam.attempt("ada", "", 1).unwrap();
     assert_eq!((attempt.score, attempt.questions.len()), (None, 5));

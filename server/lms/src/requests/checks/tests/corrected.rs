@@ -1,8 +1,9 @@
 //! Tests what happens to scored work when the tests change, and when staff test one attempt again.
 
 use lectern_proto::POINT;
-use lectern_proto::v1::{self, CheckerSettings, LateInterval, NotificationKind, OverrideSettings, RerunAction};
+use lectern_proto::v1::{self, CheckerSettings, NotificationKind, OverrideSettings, RerunAction};
 
+use crate::fixture::late::daily;
 use crate::fixture::{HOUR_MS, RunResult, cs101, on};
 use crate::records::grade;
 use crate::requests::checks::fixture::{CheckFixture, graded, report};
@@ -110,8 +111,7 @@ fn same_files_and_harmless_settings_start_no_rerun() {
 #[test]
 fn late_work_in_another_section_keeps_its_penalty() {
     let mut checked = CheckFixture::new(graded());
-    let late = v1::LatePolicy { deduct: 2_000, interval: LateInterval::Day.into(), floor: 0 };
-    checked.class.set_policy(v1::GradingPolicy { late: Some(late), ..Default::default() }).unwrap();
+    checked.class.set_policy(daily(20, 0)).unwrap();
     let due = Some(v1::OverriddenDate { at_ms: Some(checked.class.world.now_ms + HOUR_MS) });
     checked.class.postpone("hw1", checked.class.world.now_ms + 9 * HOUR_MS);
     checked.class.add_section("early", "hw1", OverrideSettings { due, ..Default::default() });
@@ -187,8 +187,7 @@ fn retest_lowers_no_posted_grade() {
 fn assistant_retests_only_their_own_sections() {
     let mut checked = CheckFixture::with_two_scores(false);
     checked.class.send("ines", v1::CreateSectionRequest { name: "early".into(), ..cs101() }).unwrap();
-    checked.class.move_to("ada", "early");
-    checked.class.limit_to("tom", &["early"]);
+    checked.class.put_in_toms_section("ada", "early");
 
     assert!(checked.retest("tom", "bob").is_err());
     checked.retest("tom", "ada").unwrap();

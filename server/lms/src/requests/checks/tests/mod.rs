@@ -56,8 +56,7 @@ fn identical_submissions_share_one_check() {
 
 #[test]
 fn check_fails_after_three_tries() {
-    let mut checked = CheckFixture::new(graded());
-    checked.submit("ada", "7");
+    let mut checked = CheckFixture::with_submission();
     let lost = checked.lease("robin", 1).remove(0);
     checked.class.advance(LEASE_EXPIRY_MS);
     assert_eq!(checked.counts(), [1, 0, 0, 0]);
@@ -84,8 +83,7 @@ fn check_fails_after_three_tries() {
 
 #[test]
 fn first_result_is_kept_when_report_is_repeated() {
-    let mut checked = CheckFixture::new(graded());
-    checked.submit("ada", "7");
+    let mut checked = CheckFixture::with_submission();
     let lease = checked.lease("robin", 1).remove(0);
     assert!(!checked.report("rita", &lease, report(1)), "robin holds the lease");
     assert!(checked.report("robin", &lease, report(7)) && checked.report("robin", &lease, report(9)));
@@ -177,8 +175,7 @@ fn visibility_of_each_test_is_respected_in_results() {
 
 #[test]
 fn checks_are_paused_while_checker_is_stopped() {
-    let mut checked = CheckFixture::new(graded());
-    checked.submit("ada", "7");
+    let mut checked = CheckFixture::with_submission();
     let lease = checked.lease("robin", 1).remove(0);
     checked.submit("bob", "8");
     checked.set_stopped(true);
@@ -393,8 +390,7 @@ fn check_is_deleted_with_its_last_submission() {
 /// The lease is granted while the cluster time is wrong and far in the future.
 #[test]
 fn lease_expires_after_time_correction() {
-    let mut checked = CheckFixture::new(graded());
-    checked.submit("ada", "7");
+    let mut checked = CheckFixture::with_submission();
     checked.lease("robin", 1);
     checked.class.world.now_ms -= 1_000 * HOUR_MS;
     checked.class.send("", CorrectTime::default()).unwrap();

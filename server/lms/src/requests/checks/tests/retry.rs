@@ -7,8 +7,7 @@ use crate::rules::checks::leases::{PROCESS_TIMEOUT_MS, REASSIGN_AFTER_MS};
 
 #[test]
 fn check_is_retried_after_all_runners_fail() {
-    let mut checked = CheckFixture::new(graded());
-    checked.submit("ada", "7");
+    let mut checked = CheckFixture::with_submission();
     for runner in ["robin", "rita", "robin"] {
         let lease = checked.lease(runner, 1).pop().unwrap_or_else(|| panic!("{runner} gets no work"));
         assert!(checked.fail(runner, &lease));
@@ -30,8 +29,7 @@ fn retry_does_not_wait_for_lost_runner() {
 
 #[test]
 fn lease_expires_from_the_last_heartbeat() {
-    let mut checked = CheckFixture::new(graded());
-    checked.submit("ada", "7");
+    let mut checked = CheckFixture::with_submission();
     checked.lease("robin", 1);
     checked.class.advance(10_000);
     checked.lease("robin", 0);
@@ -45,8 +43,7 @@ fn lease_expires_from_the_last_heartbeat() {
 /// The end of a runner process can only be reported by the account that the process ran under.
 #[test]
 fn leases_of_ended_process_are_released_immediately() {
-    let mut checked = CheckFixture::new(graded());
-    checked.submit("ada", "7");
+    let mut checked = CheckFixture::with_submission();
     let mut ask = |runner: &str, process: &str, ended: &[&str]| {
         let ended = ended.iter().map(|&it| it.to_owned()).collect();
         let request = v1::LeaseChecksRequest { process: process.into(), most: 1, ended, ..Default::default() };
@@ -85,8 +82,7 @@ fn staff_see_paused_runners() {
 
 #[test]
 fn retries_do_not_wait_for_paused_runner() {
-    let mut checked = CheckFixture::new(graded());
-    checked.submit("ada", "7");
+    let mut checked = CheckFixture::with_submission();
     assert!(pause(&mut checked, "rita").leases.is_empty());
     let lease = checked.lease("robin", 1).remove(0);
     checked.fail("robin", &lease);

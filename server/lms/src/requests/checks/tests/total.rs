@@ -214,8 +214,7 @@ fn criterion_takes_patterns() {
 
 #[test]
 fn student_sees_only_compiler_errors() {
-    let mut checked = CheckFixture::new(graded());
-    checked.submit("ada", "7");
+    let mut checked = CheckFixture::with_submission();
 
     let lease = checked.lease("robin", 1).remove(0);
     let outcome = v1::ReportCheckRequest { compiler_errors: "a.c:1: error".into(), ..failure("secret") };
@@ -229,8 +228,7 @@ fn student_sees_only_compiler_errors() {
 
 #[test]
 fn unreadable_result_goes_to_staff_at_once() {
-    let mut checked = CheckFixture::new(graded());
-    checked.submit("ada", "7");
+    let mut checked = CheckFixture::with_submission();
 
     let lease = checked.lease("robin", 1).remove(0);
     let outcome = v1::ReportCheckRequest { unreadable: true, ..failure("Cut off.\nsecret") };
@@ -246,8 +244,7 @@ fn unreadable_result_goes_to_staff_at_once() {
 
 #[test]
 fn failed_check_notifies_instructors() {
-    let mut checked = CheckFixture::new(graded());
-    checked.submit("ada", "7");
+    let mut checked = CheckFixture::with_submission();
     for _ in 0..3 {
         assert!(!checked.is_notified("ines", NotificationKind::CheckFailed));
         let lease = checked.lease("robin", 1).remove(0);

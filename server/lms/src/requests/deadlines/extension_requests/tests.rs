@@ -33,10 +33,6 @@ fn count(class: &Class, who: &str) -> RunResult<usize> {
     class.ask(who, &v1::ListTimeRequestsRequest { ..cs101() }).map(|page| page.requests.len())
 }
 
-fn is_notified(class: &Class, who: &str, kind: NotificationKind) -> bool {
-    class.view_of(who).notifications().unwrap().iter().any(|it| it.kind() == kind)
-}
-
 fn due_ms(class: &Class, who: &str) -> i64 {
     class.seen_by(who, "hw1").mine.unwrap().due_at_ms.unwrap()
 }
@@ -55,7 +51,7 @@ fn instructor_can_grant_extension_request() {
     assert_eq!(ask(&mut class, "ada", "hw1", 48, " ").unwrap_err(), "INVALID_ARGUMENT");
     assert_eq!(ask(&mut class, "ada", "hw1", 48, "flu").unwrap().state(), Pending);
     assert_eq!(due_ms(&class, "ada"), due);
-    assert!(is_notified(&class, "ines", NotificationKind::TimeRequested));
+    assert!(class.view_of("ines").is_notified(NotificationKind::TimeRequested));
 
     // The decision can come after the deadline.
     class.world.now_ms += 5 * HOUR_MS;
@@ -63,8 +59,8 @@ fn instructor_can_grant_extension_request() {
     let shorter = v1::DecideTimeRequestRequest { seconds: DAY_SECONDS, ..decision(true) };
     assert_eq!(decide(&mut class, "ines", shorter), Ok(Granted));
     assert_eq!([due_ms(&class, "ada"), due_ms(&class, "bob")], [due + DAY_MS, due]);
-    assert!(is_notified(&class, "ada", NotificationKind::Dates));
-    assert!(!is_notified(&class, "ines", NotificationKind::TimeRequested));
+    assert!(class.view_of("ada").is_notified(NotificationKind::Dates));
+    assert!(!class.view_of("ines").is_notified(NotificationKind::TimeRequested));
     assert_eq!(decide(&mut class, "ines", decision(true)).unwrap_err(), "NOT_FOUND");
 }
 
@@ -73,7 +69,7 @@ fn student_is_notified_of_declined_request() {
     let mut class = class_with(&[]);
     ask(&mut class, "ada", "hw1", 48, "holiday").unwrap();
     assert_eq!(decide(&mut class, "ines", decision(false)), Ok(Declined));
-    assert!(is_notified(&class, "ada", NotificationKind::TimeDeclined));
+    assert!(class.view_of("ada").is_notified(NotificationKind::TimeDeclined));
     assert_eq!(class.seen_by("ada", "hw1").late_terms.unwrap().request.unwrap().state(), Declined);
 }
 

@@ -273,8 +273,7 @@ fn assignee_must_see_whole_team() {
     let mut class = class_with_team();
     ask_for_regrade(&mut class, "ada", "").unwrap();
     assert_eq!((open_counts(&class, "tom"), open_counts(&class, "ines")), ((1, 1), (1, 0)));
-    class.move_to("ada", "A");
-    class.limit_to("tom", &["A"]);
+    class.put_in_toms_section("ada", "A");
     assert_eq!((open_counts(&class, "tom"), open_counts(&class, "ines")), ((1, 0), (1, 1)));
     assert_eq!(decide(&mut class, "tom", Some(9)).unwrap_err(), "WRONG_ROLE", "bob would keep his 7 points");
     assert_eq!(route(&mut class, "ines", "tom").unwrap_err(), "NOT_FOUND");

@@ -58,6 +58,13 @@ impl RubricFixture {
         fixture
     }
 
+    /// Returns a class in which ada has full points for every criterion.
+    pub(crate) fn marked() -> Self {
+        let mut fixture = Self::new();
+        fixture.mark_all("ada");
+        fixture
+    }
+
     pub(crate) fn set(
         &mut self,
         who: &str,

@@ -290,8 +290,7 @@ fn reopening_extends_the_same_queue() {
 #[test]
 fn limited_ta_clears_only_own_sections() {
     let mut class = class_in_line();
-    class.move_to("bob", "A");
-    class.limit_to("tom", &["A"]);
+    class.put_in_toms_section("bob", "A");
 
     for removed in [1, 0] {
         let closed = class.send("tom", v1::CloseHelpQueueRequest { clear: true, ..cs101() }).unwrap();
@@ -491,8 +490,7 @@ fn anonymous_ticket_carries_no_work() {
 fn limited_ta_reads_only_the_taken_tickets_files() {
     let mut checked = class_with_tests(CheckerSettings::default());
     let class = &mut checked.class;
-    class.move_to("ada", "A");
-    class.limit_to("tom", &["A"]);
+    class.put_in_toms_section("ada", "A");
     let [earlier, shared] = ["a.py", "b.py"]
         .map(|name| class.submit_files("bob", "hw1", &[(name, b"work")]).unwrap().submission.unwrap().files.remove(0));
     class.join_with("bob", on("hw1")).unwrap();

@@ -130,8 +130,7 @@ fn email_about_similarity_case_is_sent_only_to_users_with_access() {
     class.send("tom", case).unwrap();
     class.by("ines").reply(1, "I agree.").unwrap();
     assert_eq!(pending_emails(&class), [expected_email("tom", MailKind::Answer, "1")]);
-    class.move_to("ada", "A");
-    class.limit_to("tom", &["A"]);
+    class.put_in_toms_section("ada", "A");
     assert!(pending_emails(&class).is_empty());
 }
 
@@ -245,8 +244,7 @@ fn question_is_mailed_to_staff_who_see_the_student() {
     let ask = v1::CreateThreadRequest { title: "My illness".into(), body: "May I?".into(), ..cs101() };
     class.send("ada", ask).unwrap();
     assert_eq!(topics(&class), ["ines Question", "tom Question"]);
-    class.move_to("bob", "B");
-    class.limit_to("tom", &["B"]);
+    class.put_in_toms_section("bob", "B");
     assert_eq!(topics(&class), ["ines Question"]);
 }
 

@@ -1,6 +1,7 @@
 use lectern_proto::POINT;
 use lectern_proto::v1::{self, OverriddenDate, OverrideSettings};
 
+use crate::fixture::late::daily;
 use crate::fixture::{Class, HOUR_MS, RunResult, cs101, on};
 use crate::requests::coursework::files;
 use crate::requests::people::teams::import::preview_teams;
@@ -232,12 +233,7 @@ fn extend(class: &mut Class, user: &str) {
 #[test]
 fn extensions_are_shared_by_team_but_late_days_are_not() {
     let mut class = class();
-    let policy = v1::GradingPolicy {
-        late: Some(v1::LatePolicy { deduct: 1_000, interval: v1::LateInterval::Day.into(), floor: 0 }),
-        late_days: 1,
-        ..Default::default()
-    };
-    class.set_policy(policy).unwrap();
+    class.set_policy(daily(10, 1)).unwrap();
     // Bob uses up his late day on another assignment.
     let past = class.world.now_ms - 2 * HOUR_MS;
     create_assignment(&mut class, "alone", "", past);
@@ -603,8 +599,7 @@ fn imported_username_can_be_a_classmates_id() {
 fn limited_ta_grades_whole_team_but_sees_only_own_members() {
     let mut class = class();
     submit(&mut class, "ada", "our words").unwrap();
-    class.move_to("ada", "A");
-    class.limit_to("tom", &["A"]);
+    class.put_in_toms_section("ada", "A");
     assert_eq!(set_team(&mut class, "tom", "Alpha", &["ada"]).unwrap_err(), "WRONG_ROLE");
     let submission = get_submission(&class, "tom", "ada").unwrap().submission.unwrap();
     assert_eq!(submission.team.unwrap().members.len(), 1, "bob is no longer listed as a member");

@@ -27,8 +27,7 @@ fn resumed_attempt_keeps_answers_and_revisions() {
 
 #[test]
 fn rejects_invalid_answers() {
-    let mut exam = Exam::new();
-    exam.start("ada").unwrap();
+    let mut exam = Exam::started();
     for (number, answer) in [
         (1, chosen(&[1, 2])),
         (1, chosen(&[5])),
@@ -75,8 +74,7 @@ fn attempt_starts_only_while_quiz_is_open() {
 
 #[test]
 fn attempt_keeps_original_question_version() {
-    let mut exam = Exam::new();
-    exam.start("ada").unwrap();
+    let mut exam = Exam::started();
     let content = Some(ItemContent { prompt: "Another?".into(), ..item(v1::ItemKind::Choice) });
     let change = v1::UpdateItemRequest { number: 1, content, version: 1, ..cs101() };
     exam.class.send("tom", change).unwrap();

@@ -79,8 +79,7 @@ fn adding_time_needs_running_attempt() {
 #[test]
 fn section_ta_adds_time_only_for_own_students() {
     let mut exam = Exam::new();
-    exam.class.move_to("ada", "A");
-    exam.class.limit_to("tom", &["A"]);
+    exam.class.put_in_toms_section("ada", "A");
     exam.start("ada").unwrap();
     exam.start("bob").unwrap();
     assert_eq!(add_time(&mut exam, "tom", everyone(), 5).unwrap().len(), 1);
@@ -89,8 +88,7 @@ fn section_ta_adds_time_only_for_own_students() {
 
 #[test]
 fn ended_attempt_is_scored_and_takes_no_more_answers() {
-    let mut exam = Exam::new();
-    exam.start("ada").unwrap();
+    let mut exam = Exam::started();
     exam.save("ada", (1, 1), chosen(&[2]), 0).unwrap();
 
     assert_eq!(end(&mut exam, "tom", &["ada"]).unwrap()[0].state(), ExamineeState::Submitted);
@@ -103,8 +101,7 @@ fn ended_attempt_is_scored_and_takes_no_more_answers() {
 
 #[test]
 fn ending_needs_running_attempts_of_all_named_students() {
-    let mut exam = Exam::new();
-    exam.start("ada").unwrap();
+    let mut exam = Exam::started();
 
     assert_eq!(end(&mut exam, "tom", &[]).unwrap_err(), "INVALID_ARGUMENT");
     assert_eq!(end(&mut exam, "tom", &["ada", "bob"]).unwrap_err(), "WRONG_STATE");
@@ -115,8 +112,7 @@ fn ending_needs_running_attempts_of_all_named_students() {
 #[test]
 fn section_ta_ends_only_own_students() {
     let mut exam = Exam::new();
-    exam.class.move_to("ada", "A");
-    exam.class.limit_to("tom", &["A"]);
+    exam.class.put_in_toms_section("ada", "A");
     exam.start("ada").unwrap();
     exam.start("bob").unwrap();
 
@@ -127,8 +123,7 @@ fn section_ta_ends_only_own_students() {
 
 #[test]
 fn reopened_attempt_keeps_answers_after_closing() {
-    let mut exam = Exam::new();
-    exam.start("ada").unwrap();
+    let mut exam = Exam::started();
     exam.save("ada", (1, 1), chosen(&[2]), 0).unwrap();
     exam.class.advance_time(2 * HOUR_MS);
     assert_eq!(reopen(&mut exam, named("ada"), 0).unwrap_err(), "INVALID_ARGUMENT");
@@ -170,8 +165,7 @@ fn reopening_in_bulk_skips_submitted_attempts() {
 
 #[test]
 fn reopening_restores_time_that_was_left() {
-    let mut exam = Exam::new();
-    exam.start("ada").unwrap();
+    let mut exam = Exam::started();
     exam.class.advance_time(10 * MINUTE_MS);
     assert_eq!(reopen(&mut exam, named("ada"), 0).unwrap_err(), "WRONG_STATE");
     exam.finish("ada", 1).unwrap();
@@ -242,8 +236,7 @@ fn ending_says_whether_attempts_remain() {
 
 #[test]
 fn bar_holds_until_reopening() {
-    let mut exam = Exam::new();
-    exam.start("ada").unwrap();
+    let mut exam = Exam::started();
 
     let ada = bar(&mut exam, "ada").unwrap();
     assert!(ada.barred && !ada.can_start_again);

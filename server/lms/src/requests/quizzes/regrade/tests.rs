@@ -176,8 +176,7 @@ fn options_are_matched_by_text_then_by_position() {
 
 #[test]
 fn regrade_applies_to_attempt_in_progress() {
-    let mut exam = Exam::new();
-    exam.start("ada").unwrap();
+    let mut exam = Exam::started();
     exam.save("ada", (1, 1), chosen(&[1]), 0).unwrap();
     assert_eq!(regrade(&mut exam, "ines", 1, RegradeRule::AlsoRight, &[1]).unwrap().changed, 0);
     assert_eq!(exam.finish("ada", 1).unwrap().score, Some(2 * POINT));

@@ -80,8 +80,7 @@ mod tests {
     #[test]
     fn students_and_tas_of_other_sections_are_refused() {
         let mut class = Class::new();
-        class.move_to("ada", "Lab A");
-        class.limit_to("tom", &["Lab A"]);
+        class.put_in_toms_section("ada", "Lab A");
         assert!(ask(&class, "tom", "ada").is_ok());
         assert!(ask(&class, "tom", "bob").is_err());
         assert_eq!(ask(&class, "ada", "ada").unwrap_err(), "WRONG_ROLE");

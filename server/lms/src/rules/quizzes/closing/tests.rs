@@ -27,8 +27,7 @@ fn timeout_submits_saved_answers() {
 
 #[test]
 fn file_cleanup_does_not_delay_closing() {
-    let mut exam = Exam::new();
-    exam.start("ada").unwrap();
+    let mut exam = Exam::started();
     exam.class.assignment("hw1", 10, |it| it.submission_types = vec![v1::SubmissionType::Files.into()]);
     let names: Vec<String> = (0..=ENTRIES_PER_ADVANCE).map(|number| number.to_string()).collect();
     let files: Vec<(&str, &[u8])> = names.iter().map(|name| (&**name, name.as_bytes())).collect();
@@ -48,8 +47,7 @@ fn without_questions(attempt: v1::QuizAttempt) -> v1::QuizAttempt {
 
 #[test]
 fn rejects_late_answer_before_close_job_runs() {
-    let mut exam = Exam::new();
-    exam.start("ada").unwrap();
+    let mut exam = Exam::started();
     exam.class.world.now_ms += LIMIT_MS + 1;
     assert_eq!(exam.save("ada", (1, 1), chosen(&[2]), 0), Err("ATTEMPT_OVER".into()));
     let next = exam.start("ada").unwrap();

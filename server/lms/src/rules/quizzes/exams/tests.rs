@@ -133,8 +133,7 @@ fn tutor_cannot_answer_earlier_question_during_exam() {
 
 #[test]
 fn ordinary_quiz_does_not_block_tutor() {
-    let mut exam = Exam::new();
-    exam.start("ada").unwrap();
+    let mut exam = Exam::started();
     assert!(ask(&mut exam, "ada", AskedOf::Tutor).is_ok());
 }
 

@@ -8,8 +8,7 @@ use crate::requests::grading::rubrics::fixture::{RubricFixture, criteria, criter
 
 #[test]
 fn rubric_change_recalculates_and_audits_grades() {
-    let mut fixture = RubricFixture::new();
-    fixture.mark_all("ada");
+    let mut fixture = RubricFixture::marked();
     fixture.mark("tom", "bob", &[mark("right", 0, &["l3"]), mark("tests", 0, &[]), mark("style", 0, &["l2"])]).unwrap();
     assert_eq!((fixture.score("ada"), fixture.score("bob")), (Some(10), Some(3)));
     let mut changed = criteria();
@@ -35,8 +34,7 @@ fn add_criterion(fixture: &mut RubricFixture, lower: bool) {
 #[test]
 fn posted_total_stays_without_consent() {
     for lower in [false, true] {
-        let mut fixture = RubricFixture::new();
-        fixture.mark_all("ada");
+        let mut fixture = RubricFixture::marked();
         fixture.class.by("ines").post_grades("hw1").unwrap();
 
         add_criterion(&mut fixture, lower);
@@ -46,8 +44,7 @@ fn posted_total_stays_without_consent() {
 
 #[test]
 fn half_scored_total_is_not_posted_again() {
-    let mut fixture = RubricFixture::new();
-    fixture.mark_all("ada");
+    let mut fixture = RubricFixture::marked();
     fixture.class.by("ines").post_grades("hw1").unwrap();
     add_criterion(&mut fixture, false);
     fixture.class.by("ines").hide_grades("hw1").unwrap();
@@ -59,8 +56,7 @@ fn half_scored_total_is_not_posted_again() {
 /// The work has no total until the new criterion is scored.
 #[test]
 fn added_criterion_returns_work_to_grading_queue() {
-    let mut fixture = RubricFixture::new();
-    fixture.mark_all("ada");
+    let mut fixture = RubricFixture::marked();
     assert!(!fixture.needs_grading("ada"));
     add_criterion(&mut fixture, false);
     assert_eq!((fixture.score("ada"), fixture.needs_grading("ada")), (None, true));
@@ -100,8 +96,7 @@ fn rewording_rubric_keeps_curve_and_late_deduction() {
 
 #[test]
 fn preview_of_undo_shows_who_changed_rubric() {
-    let mut fixture = RubricFixture::new();
-    fixture.mark_all("ada");
+    let mut fixture = RubricFixture::marked();
     let file = v1::change_grades_request::What::Csv("student,score\nada,1\n".into());
     let imported = fixture.class.change_grades("hw1", file).change_id;
     fixture.set("root", criteria()[..2].to_vec(), 1).unwrap();
@@ -116,8 +111,7 @@ fn preview_of_undo_shows_who_changed_rubric() {
 /// the work loses the points for that criterion until the criterion is restored.
 #[test]
 fn rescores_after_removing_level_or_criterion() {
-    let mut fixture = RubricFixture::new();
-    fixture.mark_all("ada");
+    let mut fixture = RubricFixture::marked();
     let mut fewer = criteria();
     fewer[0].levels.remove(0);
     fixture.set("ines", fewer, 1).unwrap();
@@ -164,8 +158,7 @@ fn completed_marking_replaces_outdated_grade() {
 
 #[test]
 fn removing_rubric_dequeues_graded_work() {
-    let mut fixture = RubricFixture::new();
-    fixture.mark_all("ada");
+    let mut fixture = RubricFixture::marked();
     fixture.mark("tom", "bob", &[mark("right", 0, &["l3"])]).unwrap();
     fixture.class.by("ines").post_grades("hw1").unwrap();
     add_criterion(&mut fixture, false);

@@ -7,7 +7,7 @@ use lectern_proto::{POINT, v1};
 
 use super::{both, late_class, rule};
 use crate::fixture::{Class, HOUR_MS, on};
-use crate::requests::checks::fixture::{CheckFixture, graded};
+use crate::requests::checks::fixture::CheckFixture;
 use crate::requests::grading::bulk;
 use crate::requests::grading::rubrics::fixture::{RubricFixture, criteria, criterion};
 use crate::rules::settle::fixture::{apply, comment, daily, mark, new_rubric, post, score, send, set_grade, update};
@@ -79,8 +79,7 @@ fn undo_survives_feedback_and_stricter_rule() {
 
 #[test]
 fn undo_brings_in_test_result() {
-    let mut checked = CheckFixture::new(graded());
-    checked.submit("ada", "7");
+    let mut checked = CheckFixture::with_submission();
     let undo = What::Undo(checked.class.change_grades("hw1", file(2)).change_id);
     checked.check_all();
     assert_eq!(previewed(&checked.class, undo.clone()), [Some(7)]);
@@ -138,8 +137,7 @@ fn first_rubric_scales_typed_scores() {
 
 #[test]
 fn curve_on_a_scaled_share_is_not_added_to_the_rubric() {
-    let mut fixture = RubricFixture::new();
-    fixture.mark_all("ada");
+    let mut fixture = RubricFixture::marked();
     post(&mut fixture.class, "hw1");
     let mut more = criteria();
     more.push(criterion("proof", 4, v1::Scoring::One, &[]));
@@ -152,8 +150,7 @@ fn curve_on_a_scaled_share_is_not_added_to_the_rubric() {
 
 #[test]
 fn new_criterion_freezes_a_posted_share_until_it_is_scored() {
-    let mut fixture = RubricFixture::new();
-    fixture.mark_all("ada");
+    let mut fixture = RubricFixture::marked();
     post(&mut fixture.class, "hw1");
     let mut more = criteria();
     more.push(criterion("proof", 4, v1::Scoring::One, &[]));

@@ -159,8 +159,7 @@ fn member_rejoins_team_and_is_cleared_with_it() {
 
 #[test]
 fn refuses_calculated_absent_and_stale_scores() {
-    let mut fixture = RubricFixture::new();
-    fixture.mark_all("ada");
+    let mut fixture = RubricFixture::marked();
     let stale = What::Clear(v1::ClearScores { users: vec!["ada".into()], base_revision: Some(99) });
     for (what, reason) in [(clear("ada"), "INVALID_ARGUMENT"), (clear("bob"), "NOT_FOUND"), (stale, "STALE_REVISION")] {
         let request = v1::ChangeGradesRequest { what: Some(what), ..on("hw1") };

@@ -57,8 +57,7 @@ fn new_title_moves_no_grade() {
 fn limited_assistant_sees_only_their_section() {
     let mut class = graded_class();
     class.send("ines", v1::CreateSectionRequest { name: "A".into(), ..cs101() }).unwrap();
-    class.move_to("ada", "A");
-    class.limit_to("tom", &["A"]);
+    class.put_in_toms_section("ada", "A");
 
     class.create_work("ines", "lab", |it| it.sections = vec!["A".into()]).unwrap();
     assert_eq!(totals(&class, "tom", Request::DeleteAssignment(on("lab"))), ["ada final Some(2833) Some(4250)"]);

@@ -25,8 +25,7 @@ fn teammate_is_listed_only_within_the_callers_sections() {
     let mut class = Class::with_team_work("hw1");
     set_grade(&mut class, "hw1", "ada", 1, 6, false);
     class.send("ines", v1::CreateSectionRequest { name: "A".into(), ..cs101() }).unwrap();
-    class.move_to("ada", "A");
-    class.limit_to("tom", &["A"]);
+    class.put_in_toms_section("ada", "A");
 
     assert_eq!(preview(&class, "ines").unwrap(), [(Kind::ReplacesTyped, true), (Kind::ReplacesTyped, false)]);
     assert_eq!(preview(&class, "tom").unwrap(), [(Kind::ReplacesTyped, true)]);

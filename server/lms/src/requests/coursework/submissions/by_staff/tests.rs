@@ -66,7 +66,6 @@ fn invalid_or_unauthorised_staff_submissions_are_rejected() {
     ] {
         assert!(class.send("tom", bad.clone()).is_err(), "{bad:?}");
     }
-    class.move_to("bob", "B");
-    class.limit_to("tom", &["B"]);
+    class.put_in_toms_section("bob", "B");
     assert!(class.send("tom", request()).is_err());
 }

@@ -92,8 +92,7 @@ fn differing_rows_are_individual_scores() {
 fn ta_scores_a_teammate_in_another_section_unseen() {
     let mut class = Class::with_team_work("lab");
     class.send("ines", v1::CreateSectionRequest { name: "A".into(), ..cs101() }).unwrap();
-    class.move_to("ada", "A");
-    class.limit_to("tom", &["A"]);
+    class.put_in_toms_section("ada", "A");
 
     let request = import("lab", "ada,7");
     assert_eq!(class.world.query("tom", |view| preview_grades(view, &request)).unwrap().changes.len(), 1);

@@ -47,8 +47,7 @@ fn graders_can_conflict_only_on_the_same_criterion() {
 
 #[test]
 fn clearing_mark_increments_its_revision() {
-    let mut fixture = RubricFixture::new();
-    fixture.mark_all("ada");
+    let mut fixture = RubricFixture::marked();
     let clear = MarkChange { clear: true, ..mark("tests", 1, &[]) };
     let marking = fixture.mark("tom", "ada", &[clear]).unwrap().marking.unwrap();
     assert!(!marking.complete && marking.marks[1].cleared);
@@ -92,8 +91,7 @@ fn typed_score_shows_its_marks_once_they_are_complete() {
 
 #[test]
 fn each_attempt_has_its_own_marks() {
-    let mut fixture = RubricFixture::new();
-    fixture.mark_all("ada");
+    let mut fixture = RubricFixture::marked();
     fixture.class.submission("hw1", "ada", 2, false);
     let second = v1::SetMarksRequest { attempt: 2, ..RubricFixture::request("ada", &[mark("right", 0, &["l0"])]) };
     fixture.class.send("tom", second).unwrap();
@@ -174,8 +172,7 @@ fn grade_summary(fixture: &RubricFixture, user: &str) -> (i64, i64, usize) {
 #[test]
 fn marks_are_preserved_by_bulk_changes() {
     use v1::change_grades_request::What;
-    let mut fixture = RubricFixture::new();
-    fixture.mark_all("ada");
+    let mut fixture = RubricFixture::marked();
     fixture.mark("tom", "bob", &[mark("right", 0, &["l3"])]).unwrap();
     let curved = fixture.class.change_grades("hw1", sample::rule(v1::grade_rule::How::Add(-2 * POINT)));
     assert_eq!((curved.changed, grade_summary(&fixture, "ada")), (1, (8, 0, 3)));
@@ -194,8 +191,7 @@ fn marks_are_preserved_by_bulk_changes() {
 /// Also checks that the granted score is stored as an adjustment to the marks.
 #[test]
 fn regrade_request_is_sent_to_grader_of_criterion() {
-    let mut fixture = RubricFixture::new();
-    fixture.mark_all("ada");
+    let mut fixture = RubricFixture::marked();
     fixture.mark("ines", "ada", &[mark("style", 1, &["l1"])]).unwrap();
     fixture.mark("tom", "ada", &[mark("right", 1, &["l3"])]).unwrap();
     fixture.class.by("ines").post_grades("hw1").unwrap();
