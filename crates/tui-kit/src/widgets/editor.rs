@@ -55,6 +55,12 @@ pub struct Editor {
     drawn: Cell<Rect>,
 }
 
+impl Default for Editor {
+    fn default() -> Self {
+        Self::new("")
+    }
+}
+
 impl Part for Editor {
     fn act(&mut self, action: &Action) -> bool {
         Self::act(self, action)

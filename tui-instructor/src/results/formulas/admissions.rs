@@ -35,7 +35,6 @@ impl Listing<Instructor> for Admissions {
     type Row = v1::StudentAdmission;
     type Query = super::Admissions;
 
-    const ROW_ACTIONS: &'static [Action] = &[OPEN];
     const NO_SELECTION_MESSAGE: &'static str = "No student is selected.";
 
     fn scope(&self) -> &'static Scope {

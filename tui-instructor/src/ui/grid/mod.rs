@@ -112,6 +112,7 @@ pub trait GridRow {
 }
 
 /// A sortable, filterable table with a fixed name column and horizontally scrolling value columns.
+#[derive(Default)]
 pub struct Grid<R> {
     columns: Vec<GridColumn>,
     /// The indexes of all columns, in display order.
@@ -144,31 +145,6 @@ pub struct Grid<R> {
     marks: BTreeSet<String>,
     /// Cells to draw instead of the rows' own, by row key and column.
     pub overlays: BTreeMap<(String, usize), GridCell>,
-}
-
-impl<R> Default for Grid<R> {
-    fn default() -> Self {
-        Self {
-            columns: Vec::new(),
-            order: Vec::new(),
-            visible_columns: Vec::new(),
-            means: RefCell::default(),
-            rows: Vec::new(),
-            shown_rows: Vec::new(),
-            cursor: Cursor::default(),
-            column: 0,
-            sorting: None,
-            filter: LineInput::default(),
-            filtering: false,
-            scrolled: Cell::default(),
-            pinned: Cell::default(),
-            drawn_columns: RefCell::default(),
-            shapes: RefCell::default(),
-            section: None,
-            marks: BTreeSet::new(),
-            overlays: BTreeMap::new(),
-        }
-    }
 }
 
 impl<R: GridRow> Grid<R> {

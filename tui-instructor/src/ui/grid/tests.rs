@@ -6,6 +6,7 @@ use lectern_tui_kit::theme::ThemeName;
 use super::*;
 
 /// A test row whose value in each column is the student's number times the column index. Student 7 has no values.
+#[derive(Default)]
 struct Student(usize, String);
 
 impl GridRow for Student {

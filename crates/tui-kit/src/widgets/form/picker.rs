@@ -26,6 +26,7 @@ const MAX_NAMED: usize = 3;
 /// The columns that stay free for typing, after what is already picked.
 const TYPING_WIDTH: usize = 16;
 
+#[derive(Default)]
 pub(super) struct Picker {
     pub(super) list: Live<Candidates>,
     pub(super) takes_several: bool,
@@ -47,18 +48,7 @@ pub(super) struct Picker {
 
 impl Picker {
     pub(super) fn new(list: Candidates) -> Self {
-        Self {
-            list: Live::new(list),
-            takes_several: false,
-            takes_new: false,
-            picked: Vec::new(),
-            removed: Vec::new(),
-            typed: LineInput::default(),
-            only_filters: false,
-            highlight: None,
-            first_row: Cell::new(0),
-            rows: Cell::new(LIST_ROWS),
-        }
+        Self { list: Live::new(list), rows: Cell::new(LIST_ROWS), ..Self::default() }
     }
 
     fn all(&self) -> &[Candidate] {

@@ -74,6 +74,7 @@ const PREFETCH_COUNT: usize = 3;
 const MAX_FEEDBACK_BYTES: usize = 64 * 1024;
 
 /// Grades the submissions for an assignment, one student at a time.
+#[derive(Default)]
 pub struct GradingScreen {
     hw: AssignmentRef,
     course_id: Option<String>,
@@ -124,32 +125,13 @@ impl GradingScreen {
     pub fn new(hw: AssignmentRef, points_possible: i64, students: Vec<v1::PersonRef>, index: usize) -> Self {
         Self {
             hw,
-            course_id: None,
             points_possible,
             student_index: index.min(students.len().saturating_sub(1)),
             students,
-            jump: Rc::default(),
-            other_attempt: None,
-            row_cache: RowCache::default(),
-            scroll: WorkScroll::default(),
             first_line: Cell::new(1),
-            scroll_to_line: Cell::new(false),
             feedback: Editor::new("").max_bytes(MAX_FEEDBACK_BYTES),
-            writing: false,
-            edit_base: GradeInput::default(),
-            synced_revision: 0,
-            marking: Marking::default(),
-            reads_work: false,
-            targets: RefCell::default(),
             scroll_to_answer: Cell::new(true),
-            selected_line: None,
-            is_choosing_line: false,
-            line_comment_edit: None,
-            comment_to_insert: ChosenComment::default(),
-            submissions: Live::default(),
-            saver: material::Saver::default(),
-            revert_request: RequestId::default(),
-            extra_credit_question: None,
+            ..Self::default()
         }
     }
 
