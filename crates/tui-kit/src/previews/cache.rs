@@ -9,7 +9,7 @@ use std::rc::Rc;
 
 use lectern_client::WatchItem;
 
-use crate::operation::{Query, Ticket};
+use crate::operation::{LiveData, Query, Ticket};
 use crate::program::concerns;
 use crate::remote::Failure;
 use crate::screen::Cx;
@@ -97,16 +97,16 @@ struct State<P: SharedScreens> {
     stay: Option<Stay>,
 }
 
-/// The answers that the previews of one list have loaded.
-pub(super) struct Cache<P: SharedScreens>(RefCell<State<P>>);
+/// Draws the previews of one list, and holds what they have loaded.
+pub struct Previews<P: SharedScreens>(RefCell<State<P>>);
 
-impl<P: SharedScreens> Default for Cache<P> {
+impl<P: SharedScreens> Default for Previews<P> {
     fn default() -> Self {
         Self(RefCell::new(State { entries: Vec::new(), stay: None }))
     }
 }
 
-impl<P: SharedScreens> Cache<P> {
+impl<P: SharedScreens> Previews<P> {
     /// Runs the drawing of one frame. If it asks for nothing, nothing will be loaded.
     pub(super) fn frame<T>(&self, draw: impl FnOnce() -> T) -> T {
         if let Some(stay) = &mut self.0.borrow_mut().stay {
@@ -146,7 +146,7 @@ impl<P: SharedScreens> Cache<P> {
     }
 
     /// Returns the time at which the shown preview's query should start, if it should.
-    pub(super) fn due_at(&self) -> Option<i64> {
+    pub fn wakes_at(&self) -> Option<i64> {
         let state = self.0.borrow();
         let stay = state.stay.filter(|stay| stay.is_drawn)?;
         let shown = state.entries.last().filter(|entry| entry.is_stale)?;
@@ -164,13 +164,22 @@ impl<P: SharedScreens> Cache<P> {
         Some(shown.started_at_ms? + RELOAD_MS)
     }
 
-    /// Takes the answer that has arrived, and starts the shown preview's query if it is due.
-    pub(super) fn poll(&mut self, cx: &mut Cx<'_, P>) {
+    /// Marks all answers as out of date, and counts the next frame as the cursor's arrival.
+    pub fn reload(&mut self) {
+        self.expire();
+        self.0.get_mut().stay = None;
+    }
+}
+
+impl<P: SharedScreens> LiveData<P> for Previews<P> {
+    /// Takes the answer that has arrived, and starts the shown preview's query if it is due. Returns false,
+    /// because the next frame shows the answer and the screen has nothing to do with it.
+    fn poll(&mut self, cx: &mut Cx<'_, P>) -> bool {
         for entry in &mut self.0.get_mut().entries {
             entry.is_stale |= entry.slot.receive();
         }
-        if self.due_at().is_none_or(|due| due > cx.now_ms) {
-            return;
+        if self.wakes_at().is_none_or(|due| due > cx.now_ms) {
+            return false;
         }
 
         let state = self.0.get_mut();
@@ -181,22 +190,17 @@ impl<P: SharedScreens> Cache<P> {
             stay.is_served = true;
             stay.is_drawn = false;
         }
+        false
     }
 
-    pub(super) fn is_concerned(&self, event: &WatchItem, model: &P::Model) -> bool {
+    fn is_concerned(&self, event: &WatchItem, model: &P::Model) -> bool {
         self.0.borrow().entries.iter().any(|entry| entry.slot.is_concerned(event, model))
     }
 
     /// Marks all answers as out of date.
-    pub(super) fn expire(&mut self) {
+    fn expire(&mut self) {
         for entry in &mut self.0.get_mut().entries {
             entry.is_stale = true;
         }
-    }
-
-    /// Marks all answers as out of date, and counts the next frame as the cursor's arrival.
-    pub(super) fn reload(&mut self) {
-        self.expire();
-        self.0.get_mut().stay = None;
     }
 }

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use ratatui::text::{Line, Span};
 
-use super::cache::Cache;
+use super::cache::Previews;
 use crate::operation::Query;
 use crate::render_context::RenderContext;
 use crate::shared::SharedScreens;
@@ -31,14 +31,14 @@ pub struct PreviewCx<'a, P: SharedScreens> {
     pub width: u16,
     /// The number of lines that are shown.
     pub height: u16,
-    pub(super) cache: &'a Cache<P>,
+    pub(super) previews: &'a Previews<P>,
 }
 
 impl<P: SharedScreens> PreviewCx<'_, P> {
     /// Returns the answer to `query`, or else the lines to show in its place. The query runs once the cursor rests.
     /// A preview may load one query.
     pub fn load<Q: Query + PartialEq>(&self, query: Q) -> Result<Rc<Q::Output>, Vec<Line<'static>>> {
-        match self.cache.get(query, self.ctx.now_ms) {
+        match self.previews.get(query, self.ctx.now_ms) {
             Some(Ok(output)) => Ok(output),
             Some(Err(failure)) => Err(self.note(&format!("No preview: {}", placeholders::failure_message(&failure)))),
             None => Err(self.note(&format!("Loading {}", self.ctx.glyphs.ellipsis))),

@@ -10,31 +10,16 @@ mod layout;
 
 use std::any::Any;
 
-use cache::Cache;
-pub use cache::REST_MS;
+pub use cache::{Previews, REST_MS};
 pub use context::PreviewCx;
 pub use layout::ListShape;
-use lectern_client::WatchItem;
 use lectern_proto::v1;
 use ratatui::layout::Rect;
 
-use crate::operation::LiveData;
 use crate::render_context::Canvas;
-use crate::screen::Cx;
 use crate::shared::{SharedScreens, discussion};
 use crate::text;
 use crate::widgets::preview::{Preview, content_width};
-
-/// Draws the previews of one list, and holds what they have loaded.
-pub struct Previews<P: SharedScreens> {
-    cache: Cache<P>,
-}
-
-impl<P: SharedScreens> Default for Previews<P> {
-    fn default() -> Self {
-        Self { cache: Cache::default() }
-    }
-}
 
 impl<P: SharedScreens> Previews<P> {
     /// Draws the preview that `build` returns, and returns the area that is left for the list. If there is no room,
@@ -48,10 +33,10 @@ impl<P: SharedScreens> Previews<P> {
         build: impl FnOnce(&PreviewCx<'_, P>) -> Option<Preview>,
     ) -> Rect {
         let ctx = canvas.ctx;
-        let placed = self.cache.frame(|| {
+        let placed = self.frame(|| {
             let (list, pane) = layout::split(area, shape, ctx)?;
             let height = pane.height.saturating_sub(2);
-            let preview = build(&PreviewCx { model, ctx, width: content_width(pane), height, cache: &self.cache })?;
+            let preview = build(&PreviewCx { model, ctx, width: content_width(pane), height, previews: self })?;
             Some((list, pane, preview))
         });
         let Some((list, pane, mut preview)) = placed else { return area };
@@ -65,32 +50,6 @@ impl<P: SharedScreens> Previews<P> {
         preview.view(pane, canvas);
         canvas.has_preview = true;
         list
-    }
-
-    /// Returns the time at which the cursor will have rested long enough to load its preview.
-    pub fn wakes_at(&self) -> Option<i64> {
-        self.cache.due_at()
-    }
-
-    /// Loads the shown preview again, and the others when the cursor returns to them.
-    pub fn reload(&mut self) {
-        self.cache.reload();
-    }
-}
-
-impl<P: SharedScreens> LiveData<P> for Previews<P> {
-    fn expire(&mut self) {
-        self.cache.expire();
-    }
-
-    fn is_concerned(&self, event: &WatchItem, model: &P::Model) -> bool {
-        self.cache.is_concerned(event, model)
-    }
-
-    fn poll(&mut self, cx: &mut Cx<'_, P>) -> bool {
-        self.cache.poll(cx);
-        // The next frame shows the answer, and the screen has nothing to do with it.
-        false
     }
 }
 
