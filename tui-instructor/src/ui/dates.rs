@@ -1,5 +1,7 @@
 //! Parses the dates that instructors type, in the course's time zone. Results are in Unix milliseconds.
 
+use std::time::Duration;
+
 use jiff::tz::TimeZone;
 use lectern_frontend::session::{Error, Result};
 use lectern_frontend::text::{self as text, dates, zone};
@@ -56,4 +58,9 @@ pub fn parse_release(option: Option<&str>, zone: &TimeZone) -> Result<Option<i64
 /// Parses when a module or material is released: a date, or `never`.
 pub fn parse_release_date(text: &str, zone: &TimeZone) -> Result<i64> {
     if text == "never" { Ok(lectern_proto::NEVER) } else { parse_start(text, zone) }
+}
+
+/// Converts a duration to seconds. Saturates on overflow, so that the cluster still refuses the duration as too long.
+pub fn whole_seconds(time: Duration) -> u32 {
+    u32::try_from(time.as_secs()).unwrap_or(u32::MAX)
 }

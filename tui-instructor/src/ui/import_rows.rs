@@ -8,7 +8,7 @@ use lectern_frontend::features::json;
 use lectern_frontend::session::{Error, Result, Session, input};
 use lectern_frontend::text;
 use lectern_proto::v1::{self, ImportAction};
-use lectern_tables::sis::{File, FileError, Note};
+use lectern_tables::sis::{File, FileError, Note, Student};
 use serde_json::{Map, Value, json};
 
 use super::import::{Counts, NOTE};
@@ -132,4 +132,17 @@ pub fn format_notes(notes: &[Note]) -> String {
         if lines.is_empty() { lines } else { format!("{head}\n{lines}\n") }
     };
     format_group(true, "Left out:") + &format_group(false, "Please note:")
+}
+
+/// Returns a member in the form that the rows of a file are matched against.
+pub fn to_student(member: v1::Enrollment) -> Student {
+    let person = member.person.unwrap_or_default();
+    Student {
+        user_id: person.user_id,
+        username: person.username,
+        name: person.name,
+        sis_id: member.sis_user_id,
+        email: member.email,
+        ..Student::default()
+    }
 }

@@ -24,6 +24,7 @@ use crate::deadlines::outages::Outages;
 use crate::rule_change;
 use crate::rule_change::ConsentArgs;
 use crate::ui::dates;
+use crate::ui::dates::whole_seconds;
 
 pub async fn run(command: ExtensionCommand, session: &Session) -> Result<()> {
     match command {
@@ -150,11 +151,6 @@ fn apply_args(args: &ExtensionArgs, before: v1::OverrideSettings, zone: &TimeZon
             .map_or(before.extra_seconds, whole_seconds)
             .saturating_add(args.add_time.map_or(0, whole_seconds)),
     })
-}
-
-/// Converts a duration to seconds. Saturates on overflow, so that the cluster still refuses the duration as too long.
-fn whole_seconds(time: Duration) -> u32 {
-    u32::try_from(time.as_secs()).unwrap_or(u32::MAX)
 }
 
 /// Returns a warning if `--extra-time` replaced existing extra time, because the replaced time may have been an

@@ -20,7 +20,7 @@ use super::{
     full_disks, length_seconds, merged, missed, whose,
 };
 use crate::rule_change;
-use crate::ui::dates;
+use crate::ui::dates::{self, whole_seconds};
 
 const STATE_A_PERIOD: &str = "To state a period yourself, use --from and --until";
 /// Outages whose lengths differ by less than this count as equally long.
@@ -56,7 +56,7 @@ async fn extend(
     reason: String,
     session: &Session,
 ) -> Result<()> {
-    if let Some(extra @ 1..60) = time.extra.map(seconds) {
+    if let Some(extra @ 1..60) = time.extra.map(whole_seconds) {
         output::note(&format!("warning: --extra is only {}. For hours, write {extra}h", text::span(extra.into())));
     }
 
@@ -66,8 +66,8 @@ async fn extend(
         course: course.to_string(),
         started_at_ms: outage.started_at_ms,
         ended_at_ms: (choice.is_stated || outage.disks_full).then_some(outage.ended_at_ms),
-        reach_seconds: seconds(time.reach),
-        extra_seconds: time.extra.map_or_else(|| default_extension_seconds(&outage), seconds),
+        reach_seconds: whole_seconds(time.reach),
+        extra_seconds: time.extra.map_or_else(|| default_extension_seconds(&outage), whole_seconds),
     };
     let plan = Plan(extension.clone()).run(session).await?;
     if let Some(warning) = &plan.warning {
@@ -140,7 +140,7 @@ async fn choose(course: &CourseArg, time: &TimeArgs, session: &Session) -> Resul
     let latest =
         *recent.first().ok_or_else(|| Error::usage(format!("the servers recorded no outage. {STATE_A_PERIOD}")))?;
     let course = course.to_string();
-    let outage = default_outage(&course, latest, seconds(time.reach), session).await?;
+    let outage = default_outage(&course, latest, whole_seconds(time.reach), session).await?;
     if let Some(warning) = longer_outage_warning(&outage, &recent, time.reach) {
         output::note(&warning);
     }
@@ -156,7 +156,7 @@ pub(super) fn stated_period(from: &str, until: &str, zone: &TimeZone, now_ms: i6
 
 /// Names a longer outage within `reach` before the chosen one, because the instructor may mean that.
 pub(super) fn longer_outage_warning(chosen: &v1::Outage, recent: &[v1::Outage], reach: Duration) -> Option<String> {
-    let reached = chosen.started_at_ms - i64::from(seconds(reach)) * 1000..=chosen.started_at_ms;
+    let reached = chosen.started_at_ms - i64::from(whole_seconds(reach)) * 1000..=chosen.started_at_ms;
     let longest = recent.iter().copied().filter(|it| reached.contains(&it.ended_at_ms)).max_by_key(length_seconds)?;
     if length_seconds(&longest) < length_seconds(chosen) + NOTABLE_SECONDS {
         return None;
@@ -170,7 +170,7 @@ pub(super) fn longer_outage_warning(chosen: &v1::Outage, recent: &[v1::Outage], 
 /// Names the latest period with full disks, unless it ended more than `reach` before the latest outage.
 pub(super) fn full_disks_warning(periods: &[v1::Outage], outages: &[v1::Outage], reach: Duration) -> Option<String> {
     let period = periods.first()?;
-    let reached_ms = period.ended_at_ms + i64::from(seconds(reach)) * 1000;
+    let reached_ms = period.ended_at_ms + i64::from(whole_seconds(reach)) * 1000;
     if outages.first().is_some_and(|latest| latest.started_at_ms > reached_ms) {
         return None;
     }
@@ -178,10 +178,6 @@ pub(super) fn full_disks_warning(periods: &[v1::Outage], outages: &[v1::Outage],
     let length = text::span(length_seconds(period));
     let began = rfc3339(period.started_at_ms);
     Some(format!("warning: the disks were full for {length}. To choose that period, use --began {began}"))
-}
-
-fn seconds(duration: Duration) -> u32 {
-    u32::try_from(duration.as_secs()).unwrap_or(u32::MAX)
 }
 
 fn show(choice: &Choice, plan: &PlannedMoves, applied: bool, session: &Session) -> Result<()> {

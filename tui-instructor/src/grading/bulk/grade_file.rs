@@ -21,6 +21,7 @@ use super::choices::{Choices, Layout};
 use super::criteria;
 use super::criteria::CriteriaImport;
 use crate::people::roster::Roster;
+use crate::ui::import_rows::to_student;
 use crate::ui::{import_rows, records};
 
 /// The changes that a grade file asks for.
@@ -211,15 +212,7 @@ impl CourseInfo {
                 (_, EnrollmentType::Student) => Eligibility::Ineligible("gets no grades".into()),
                 _ => Eligibility::Ineligible("is not a student".into()),
             };
-            let person = member.person.unwrap_or_default();
-            Student {
-                user_id: person.user_id,
-                username: person.username,
-                name: person.name,
-                sis_id: member.sis_user_id,
-                email: member.email,
-                eligibility,
-            }
+            Student { eligibility, ..to_student(member) }
         });
         let assignments = book.columns.iter().map(assignment).collect();
         let course = Course { slug: details.slug.clone(), assignments, students: students.collect() };

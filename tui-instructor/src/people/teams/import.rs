@@ -4,13 +4,13 @@ use std::path::{Path, PathBuf};
 
 use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1::{self, EventKind};
-use lectern_tables::sis::{Course, EmptyTeam, Note, Student, read_teams};
+use lectern_tables::sis::{Course, EmptyTeam, Note, read_teams};
 
 use super::Teams;
 use crate::app::Cx;
 use crate::rule_change;
 use crate::ui::import::{Counts, Import, Preview, report};
-use crate::ui::import_rows::{bad_file, read_file, require_all, with_notes};
+use crate::ui::import_rows::{bad_file, read_file, require_all, to_student, with_notes};
 use crate::ui::records::Roster;
 
 /// A file of teams that has been read.
@@ -61,18 +61,6 @@ impl TeamFile {
             row.line = self.contents.file_line(row.line);
         }
         Ok(response)
-    }
-}
-
-fn to_student(member: v1::Enrollment) -> Student {
-    let person = member.person.unwrap_or_default();
-    Student {
-        user_id: person.user_id,
-        username: person.username,
-        name: person.name,
-        sis_id: member.sis_user_id,
-        email: member.email,
-        ..Student::default()
     }
 }
 

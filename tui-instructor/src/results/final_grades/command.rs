@@ -1,6 +1,7 @@
 //! Runs the subcommands for the end of term: `gradebook final`, `grade final` and `grade post --all`.
 
 use lectern_frontend::features::courses::section::SectionArg;
+use lectern_frontend::features::coursework::assignment;
 use lectern_frontend::features::grading::course_grade::{current_grade, final_grade, with_unposted};
 use lectern_frontend::features::json;
 use lectern_frontend::session::args::{AssignmentRef, CourseArg};
@@ -12,7 +13,7 @@ use lectern_proto::v1;
 use serde_json::{Value, json};
 
 use super::report::{exams_to_post, tested_to_post};
-use super::{FinalGrades, PostAll, Report, Student, Total, list_assignments};
+use super::{FinalGrades, PostAll, Report, Student, Total};
 use crate::grading::grades::command::may_post;
 use crate::grading::grades::posting_warnings;
 use crate::results::policy;
@@ -77,7 +78,7 @@ pub fn warn(report: &Report, course: &CourseArg) {
 
 /// Posts the hidden grades of all of a course's assignments.
 pub async fn post_all(course: &str, yes: bool, session: &Session) -> Result<()> {
-    let assignments = list_assignments(course, session).await?;
+    let assignments = assignment::all(course, session).await?;
     if !yes && !may_post(course, exams_to_post(&assignments), session).await? {
         return session.show(json!({"changed": 0, "skipped": []}), || "Nothing was changed.".into());
     }

@@ -13,6 +13,7 @@ mod unfinished;
 mod warnings;
 
 use futures_util::future::try_join3;
+use lectern_frontend::features::coursework::assignment;
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::session::{Change, OptionalRead as _, Query, Result, Session};
 use lectern_frontend::text;
@@ -50,7 +51,7 @@ impl Query for FinalGrades {
         let waiting = grades::waiting_tests::read(&AssignmentRef::new(course, ""), &[], session).await?;
         let (book, assignments, home) = try_join3(
             records::gradebook_with_unfinished(course, session),
-            list_assignments(course, session),
+            assignment::all(course, session),
             session.call(v1::GetHomeRequest {}),
         )
         .await?;
@@ -143,8 +144,7 @@ impl Change for PostAll {
 
     async fn apply(self, session: &Session) -> Result<Posted> {
         let mut posted = Posted::default();
-        for assignment in list_assignments(&self.course, session).await?.into_iter().filter(|it| hidden_grades(it) > 0)
-        {
+        for assignment in assignment::all(&self.course, session).await?.into_iter().filter(|it| hidden_grades(it) > 0) {
             // Skip assignments that are still being graded anonymously. Posting would reveal the students' names, which
             // can't be undone.
             if is_being_graded_anonymously(&assignment) {
@@ -185,8 +185,4 @@ impl Posted {
             slugs => format!("{posted} Not posted, because anonymous grading is unfinished: {}.", slugs.join(", ")),
         }
     }
-}
-
-async fn list_assignments(course: &str, session: &Session) -> Result<Vec<v1::Assignment>> {
-    session.list(v1::ListAssignmentsRequest::of(course)).await
 }
