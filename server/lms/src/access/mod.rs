@@ -10,9 +10,11 @@ pub mod read_recorder;
 pub mod sections;
 pub mod watch;
 
-/// The store's prelude, and the types that handlers and queries are written with.
+/// The store's prelude, the types that handlers and queries are written with, and the modules that read a course's
+/// members.
 pub(crate) mod prelude {
     pub(crate) use super::actor::{CourseAccess, Role};
     pub(crate) use super::context::{Audience, Tx, View};
+    pub(crate) use super::{enrollment, sections};
     pub(crate) use crate::store::prelude::*;
 }

@@ -5,9 +5,8 @@
 
 use lectern_proto::internal::v1::{AbsenceRecord, AssignmentRecord, EnrollmentRecord};
 
-use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::{account, dates};
-use crate::store::prelude::*;
 
 /// The number of absences that an enrolment keeps. Older ones are merged.
 const KEPT: usize = 16;

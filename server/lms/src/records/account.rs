@@ -3,9 +3,8 @@
 use lectern_proto::internal::v1::{EnrollmentRecord, UserRecord, Words};
 use lectern_proto::v1::{AccountRights, EnrollmentState, EnrollmentType, User, UserState};
 
-use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::store::phrases::names;
-use crate::store::prelude::*;
 use crate::store::tables::{Key, Keyed};
 
 /// Looks up an account by username or id. Refuses if it doesn't exist.

@@ -3,8 +3,7 @@
 use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1::{EnrollmentType, PersonRef};
 
-use crate::access::enrollment;
-use crate::store::prelude::*;
+use crate::access::prelude::*;
 
 /// Returns the grader assigned to a student. Returns `None` if there is none, or if the grader is no longer on the
 /// course's staff.

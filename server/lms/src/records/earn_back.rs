@@ -7,7 +7,6 @@ use lectern_grading::earn_back;
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord, ResubmissionRecord, SubmissionRecord};
 use lectern_proto::v1::{CheckScores, CourseState, EarnBackObstacle, EarnBackRule};
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::allowances::Book;
 use crate::records::assignment::points_possible;

@@ -6,11 +6,10 @@ use std::collections::BTreeMap;
 use lectern_proto::internal::v1::{AssignmentRecord, OverrideRecord};
 use lectern_proto::v1::{OverriddenDate, OverrideSettings};
 
-use crate::access::sections;
+use crate::access::prelude::*;
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::{absence, audience, dates, team_dates};
 use crate::store::paging;
-use crate::store::prelude::*;
 
 /// Returns the extension that applies to a student. The result combines the student's own extension, the extensions of
 /// the student's sections and teammates, and the student's course-wide extra time for quizzes.

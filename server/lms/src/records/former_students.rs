@@ -5,7 +5,6 @@
 
 use lectern_proto::internal::v1::{AssignmentCountsRecord, MaterialRecord};
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::gradebook_rows::Row;
 use crate::store::paging;

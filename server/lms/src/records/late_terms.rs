@@ -5,10 +5,9 @@ use std::collections::BTreeMap;
 use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1::{self, LatePayer, LateRule};
 
-use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::allowances::Book;
 use crate::records::{dates, policy, team};
-use crate::store::prelude::*;
 
 /// Returns `user_id`, followed by the ids of their teammates who are still students in the course.
 pub(crate) fn submitters(

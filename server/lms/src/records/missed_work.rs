@@ -4,11 +4,10 @@ use std::collections::BTreeMap;
 
 use lectern_proto::internal::v1::{AssignmentRecord, EnrollmentRecord};
 
-use crate::access::{enrollment, sections};
+use crate::access::prelude::*;
 use crate::records::gradebook_rows::Row;
 use crate::records::{absence, assignment, audience, dates, extension, grade, submission, team};
 use crate::store::paging;
-use crate::store::prelude::*;
 
 /// Returns true if the student's team made its latest submission while the student was out of the course.
 pub(crate) fn team_submitted_without(

@@ -5,7 +5,6 @@ use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1::SubmissionSummary;
 use prost::Message;
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::{anonymous, assignment, submission, team};
 use crate::store::hex::to_hex;

@@ -3,12 +3,11 @@
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, EnrollmentRecord, ReminderRecord};
 use lectern_proto::v1::{EnrollmentState, EnrollmentType};
 
-use crate::access::{enrollment, sections};
+use crate::access::prelude::*;
 use crate::records::admission::Admissions;
 use crate::records::gradebook_rows::Row;
 use crate::records::quizzes::attempt;
 use crate::records::{dates, grade, late_work};
-use crate::store::prelude::*;
 
 /// Returns when a member was last reminded. Returns `None` if they couldn't submit then, or no longer need to.
 pub(crate) fn latest_at_ms(

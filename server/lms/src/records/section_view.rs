@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use lectern_proto::internal::v1::{AssignmentCountsRecord, AssignmentRecord, MaterialRecord};
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::gradebook_rows::Row;
 use crate::store::paging;

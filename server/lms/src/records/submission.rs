@@ -7,7 +7,6 @@ use lectern_proto::internal::v1::{
 };
 use lectern_proto::v1::{self, WorkflowState};
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::checks::{pending, unscored};
 use crate::records::effective_attempt::{self, EffectiveAttempt};

@@ -7,7 +7,6 @@ use lectern_proto::internal::v1::{
 };
 use lectern_proto::v1;
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::{absence, anonymous, effective_attempt, grade, submission};
 use crate::store::phrases::{Value, names};

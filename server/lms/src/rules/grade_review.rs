@@ -11,7 +11,6 @@ use lectern_proto::internal::v1::{
 };
 use lectern_proto::v1::{CourseState, CourseTotal, EventKind};
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::course_totals::Ledger;
 use crate::records::outline::StoredOutline;

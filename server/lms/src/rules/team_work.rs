@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use lectern_proto::internal::v1::{AssignmentRecord, SubmissionRecord, TeamRecord};
 use lectern_proto::v1::Counted;
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::team::{self, member_ids, set_of, team_for_assignment};
 use crate::records::{effective_attempt, git_history, submission, team_dates};

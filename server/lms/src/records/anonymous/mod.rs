@@ -20,7 +20,6 @@ use unicode_normalization::{
 };
 
 use crate::access::actor::Actor;
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::assignment_settings::accepts_type;
 use crate::records::checks::checker;

@@ -11,7 +11,6 @@
 use lectern_proto::internal::v1::{AssignmentRecord, EnrollmentRecord};
 
 use crate::access::prelude::*;
-use crate::access::{enrollment, sections};
 use crate::records::gradebook_rows::{Cell, CellContext, Row};
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::{dates, extension, timed};

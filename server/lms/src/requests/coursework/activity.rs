@@ -6,7 +6,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use lectern_proto::v1::{self, CheckState};
 use prost::Message as _;
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::{anonymous, assignment, checks, earn_back, effective_attempt};
 use crate::store::paging;

@@ -9,7 +9,6 @@ use lectern_proto::internal::v1::{AnnouncementRecord, EnrollmentRecord};
 use lectern_proto::v1::{self, EventKind};
 
 use crate::access::prelude::*;
-use crate::access::sections;
 use crate::records::{assignment, document};
 use crate::requests::messages::corrections;
 use crate::rules::{audit, usage};

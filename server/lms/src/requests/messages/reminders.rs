@@ -4,7 +4,6 @@ use lectern_proto::internal::v1::ReminderRecord;
 use lectern_proto::v1::{self, CourseState, EventKind};
 
 use crate::access::prelude::*;
-use crate::access::sections;
 use crate::records::{anonymous, assignment, dates, reminder};
 use crate::rules::{audit, mail};
 

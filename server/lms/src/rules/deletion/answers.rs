@@ -19,7 +19,6 @@ use lectern_proto::internal::v1::{IdempotencyRecord, Outcome, RedactionSubjects,
 use lectern_proto::v1::{self, EnrollmentType};
 use prost::Message as _;
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::rules::schedule;
 use crate::store::ids::is_id;

@@ -7,7 +7,6 @@ use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{AuditRecord, ScheduledCleanup};
 use lectern_proto::v1::CourseState;
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::retention;
 use crate::rules::deletion::{self, Scope, answers};

@@ -11,7 +11,6 @@
 use lectern_grading::points;
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, Words};
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::quizzes::attempt;

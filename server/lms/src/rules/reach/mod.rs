@@ -12,7 +12,6 @@ use lectern_proto::v1::ItemPools;
 use lectern_proto::v1::method_rules::{Reach, Role};
 use prost::Message as _;
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::quizzes::reserved_items::ReservedItems;
 use crate::records::{assignment, audience, policy, team};

@@ -11,7 +11,6 @@ use lectern_proto::v1::{
     UserState,
 };
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::{account, link};
 use crate::requests::admin::{auth, identities};

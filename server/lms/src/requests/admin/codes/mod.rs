@@ -11,7 +11,6 @@ use lectern_proto::v1::{
 };
 
 use crate::access::actor::Actor;
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::account::{self, state_label};
 use crate::records::link;

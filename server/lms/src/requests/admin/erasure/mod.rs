@@ -15,7 +15,6 @@ use lectern_proto::internal::v1::schedule_record::What;
 use lectern_proto::internal::v1::{AuditRecord, ScheduledErasure, Words};
 use lectern_proto::v1::{self, UserState};
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::account;
 use crate::requests::admin::{accounts, identities};

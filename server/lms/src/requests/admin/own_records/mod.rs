@@ -11,8 +11,8 @@ use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, ThreadRecord};
 use lectern_proto::v1::{self, CourseState};
 use prost::Message as _;
 
+use crate::access::cases;
 use crate::access::prelude::*;
-use crate::access::{cases, enrollment};
 use crate::records::team;
 use crate::store::hex::{from_hex, to_hex};
 use crate::store::keys::{ID_BYTES, NO_ID, Parts as _};

@@ -3,7 +3,6 @@
 use lectern_proto::internal::v1::{CourseRecord, CourseRetentionRecord, PurgeDisks, RetentionRecord, Words};
 use lectern_proto::v1::{self, EventKind, Notification, NotificationKind};
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::gradebook_rows::Row;
 use crate::records::{account, retention, submission};

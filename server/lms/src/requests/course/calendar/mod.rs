@@ -6,7 +6,6 @@
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord};
 use lectern_proto::v1::{self, CalendarDate, CourseState, DateKind, OverrideSettings};
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::{assignment, audience, submission};

@@ -10,7 +10,6 @@ use lectern_proto::v1::{self, HomeCourse};
 
 use self::standing::{Standing, Unread};
 use crate::access::context::Event;
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::course_totals::Ledger;
 use crate::records::quizzes::practice;

@@ -17,7 +17,6 @@ use lectern_proto::internal::v1::{FileRecord, ThreadMessageRecord};
 use lectern_proto::v1::{self, CourseState, MaterialKind, SearchKind, ThreadVisibility};
 
 use crate::access::context::Event;
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::{assignment, extension};
 use crate::requests::course::materials;

@@ -17,7 +17,6 @@ use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, FileUse, Words
 use lectern_proto::v1::{self, EventKind, SubmissionType};
 
 use crate::access::prelude::*;
-use crate::access::sections;
 use crate::records::assignment_settings::{accepts_type, check_settings, format_dates, takes_folders};
 use crate::records::audience::{self, Headcount};
 use crate::records::dates::{self, EffectiveDates};

@@ -5,7 +5,6 @@ use lectern_proto::v1::{self, EventKind};
 
 use super::{admits_guests, assists_in, can_attend, host_section, is_absence, open_meeting, record, room};
 use crate::access::prelude::*;
-use crate::access::{enrollment, sections};
 use crate::records::assignment::{self, points_possible};
 use crate::records::missed_work::MeetingTimes;
 use crate::records::{dates, effective_attempt, extension, grade};

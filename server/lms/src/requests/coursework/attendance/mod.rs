@@ -13,7 +13,6 @@ use lectern_proto::internal::v1::{AssignmentRecord, CheckInRecord, EnrollmentRec
 use lectern_proto::v1::{self, EventKind, Presence};
 
 use crate::access::prelude::*;
-use crate::access::{enrollment, sections};
 use crate::records::assignment::{self, points_possible};
 use crate::records::missed_work::MeetingTimes;
 use crate::records::quizzes::quiz;

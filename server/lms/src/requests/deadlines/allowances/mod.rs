@@ -4,7 +4,6 @@
 use lectern_proto::internal::v1::EnrollmentRecord;
 use lectern_proto::v1::{self, Allowance, EventKind, PersonRef};
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::allowances::{self, Book};
 use crate::records::late_settings::{self, MAX_UNITS};

@@ -11,7 +11,6 @@ use lectern_grading::late_text;
 use lectern_proto::internal::v1::{AssignmentRecord, ExtensionPaymentRecord, TimeRequestRecord};
 use lectern_proto::v1::{self, Allowance, EventKind, ExtensionRule, GradingPolicy, TimeRequestState};
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::allowances::{self, Book};
 use crate::records::{

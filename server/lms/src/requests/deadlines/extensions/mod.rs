@@ -15,7 +15,6 @@ use lectern_proto::internal::v1::{AssignmentRecord, OverrideRecord, SectionRecor
 use lectern_proto::v1::{self, EventKind, OverriddenDate, OverrideSettings, PersonRef};
 
 use crate::access::prelude::*;
-use crate::access::{enrollment, sections};
 use crate::records::quizzes::quiz;
 use crate::records::{anonymous, assignment, attempt_lock, dates, extension};
 use crate::rules::quizzes::closing;

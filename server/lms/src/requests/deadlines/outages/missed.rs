@@ -4,7 +4,6 @@ use lectern_proto::internal::v1::{AssignmentRecord, EnrollmentRecord};
 use lectern_proto::v1::{MissedDate, MissedDateKind};
 
 use super::DateChange;
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::{anonymous, assignment, dates, effective_attempt, extension, late_work, lateness};
 

@@ -21,7 +21,6 @@ use lectern_proto::internal::v1::{
 use lectern_proto::v1::{self, MovedDates, OutageExtension, OverriddenDate};
 use prost::Message as _;
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::assignment;
 use crate::requests::coursework::assignments;

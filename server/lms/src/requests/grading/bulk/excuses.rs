@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use lectern_proto::internal::v1::{AssignmentRecord, BulkGradeRecord};
 use lectern_proto::v1;
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::anonymous;
 use crate::records::gradebook_rows::Row;

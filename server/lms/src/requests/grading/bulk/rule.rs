@@ -6,7 +6,6 @@ use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, Words};
 use lectern_proto::v1::{GradeRule, grade_rule::How};
 
 use crate::access::prelude::*;
-use crate::access::{enrollment, sections};
 use crate::records::assignment::points_possible;
 use crate::records::{absence, anonymous, curves, grade, missed_work, submission};
 use crate::requests::grading::bulk::curves::{like_class, new_curve, plan_scaling};

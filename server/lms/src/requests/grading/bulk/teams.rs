@@ -11,7 +11,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::{anonymous, curves, grade, team};
 use crate::requests::grading::bulk::{NewGrade, Plan, SkippedGrade, rule};

@@ -6,7 +6,6 @@ use lectern_grading::Statistics;
 use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1;
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::{assignment, audience, grade};
 use crate::requests::grading::graders::shares;

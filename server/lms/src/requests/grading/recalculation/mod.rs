@@ -14,7 +14,6 @@ use std::collections::BTreeSet;
 use lectern_proto::internal::v1::ScheduledRecalculation;
 use lectern_proto::v1;
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::grade;
 use crate::rules::audit;

@@ -9,7 +9,6 @@ use lectern_proto::v1;
 use lectern_proto::v1::rule_change::Request;
 
 use super::comparison::Comparison;
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::assignment;
 use crate::requests::checks;

@@ -15,7 +15,6 @@ use super::catch_up;
 use super::preview::finish_score_write;
 use super::score_warnings::{Inspector, Purpose};
 use super::surprises;
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::anonymous;
 use crate::requests::coursework::{attempts, attendance, submissions};

@@ -5,7 +5,6 @@ use lectern_proto::v1::{EnrollmentState, EnrollmentType};
 
 use super::affected_students;
 use crate::access::prelude::*;
-use crate::access::sections;
 use crate::store::phrases::{Value, audit_messages};
 
 /// Returns the id of a new assignee, which is empty if `name` is. Refuses a user who may not decide the request.

@@ -9,7 +9,6 @@ use lectern_proto::v1::{self, EnrollmentState, TicketAction, TicketState};
 
 use super::tickets::{self, failure};
 use super::{count, named_queue};
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::help_queue::{self, Line, work};
 use crate::rules::help_queue as changes;

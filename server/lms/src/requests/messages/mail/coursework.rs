@@ -5,7 +5,6 @@ use lectern_proto::v1::EnrollmentState;
 
 use super::emails::{Batch, Content, Email, TaskContext, Topic, is_within_a_day};
 use crate::access::actor::Actor;
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::gradebook_rows::Row;
 use crate::records::quizzes::attempt;

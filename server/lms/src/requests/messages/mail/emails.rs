@@ -7,7 +7,6 @@ use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, EnrollmentReco
 use lectern_proto::v1::{CourseState, MailKind, User};
 
 use super::{coursework, requests, threads};
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::{assignment, dates, mail};
 use crate::store::tables::{Key, Keyed};

@@ -5,9 +5,8 @@ use lectern_proto::internal::v1::{AssignmentRecord, ExtensionRequestRecord};
 use lectern_proto::v1::TimeRequestState;
 
 use super::emails::{Batch, Content, Request, TaskContext, Topic};
-use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::{submission, time_request};
-use crate::store::prelude::*;
 
 /// Returns the emails about a late-work request, or about an assignment's extension requests. `id` is the id of the
 /// late-work request or of the assignment.

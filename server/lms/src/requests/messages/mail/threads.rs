@@ -4,11 +4,11 @@ use lectern_proto::internal::v1::{RegradeRecord, ThreadMessageRecord, ThreadReco
 use lectern_proto::v1::{AskedOf, EnrollmentState, RegradeOutcome, ThreadState};
 
 use super::emails::{Batch, Content, Email, Request, TaskContext, Topic};
-use crate::access::{cases, enrollment};
+use crate::access::cases;
+use crate::access::prelude::*;
 use crate::requests::course::search::{self, DocumentId};
 use crate::requests::grading::regrades;
 use crate::requests::messages::threads::read_mark;
-use crate::store::prelude::*;
 
 /// How many of a thread's latest messages are searched for a question or answer to send an email about.
 const MAX_MESSAGES_SEARCHED: usize = 20;

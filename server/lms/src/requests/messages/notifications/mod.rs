@@ -14,7 +14,6 @@ mod restores;
 use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1::{self, EventKind, ExtensionState, Notification, NotificationKind};
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::assignment::{self, points_possible};
 use crate::records::{dates, extension, grade, policy, reminder};

@@ -7,7 +7,6 @@ use lectern_proto::internal::v1::{AssignmentRecord, ThreadMessageRecord};
 use lectern_proto::v1::{self, AskedOf, ThreadState, ThreadVisibility, TutorConfidence, TutorEnd};
 
 use super::{may_see, to_proto};
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::assignment;
 use crate::records::checks::parse_attempt_key;

@@ -9,7 +9,6 @@ use lectern_proto::internal::v1::ThreadRecord;
 use lectern_proto::v1::{self, ThreadState, ThreadVisibility};
 
 use super::{add_message, charge_quota, check_message, visible_assignment};
-use crate::access::enrollment;
 use crate::access::prelude::*;
 
 const MAX_STUDENTS: usize = 1_000;

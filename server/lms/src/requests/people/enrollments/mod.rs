@@ -20,7 +20,6 @@ use lectern_proto::v1::{
 
 use crate::access::enrollment::{self, sections};
 use crate::access::prelude::*;
-use crate::access::sections;
 use crate::records::quizzes::quiz;
 use crate::records::{absence, account, assignment, audience};
 use crate::rules::audit::Entry;

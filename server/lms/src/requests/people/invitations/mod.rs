@@ -3,7 +3,6 @@
 use lectern_proto::internal::v1::{CourseRecord, EnrollmentRecord};
 use lectern_proto::v1::{self, CourseState, EnrollmentState, EnrollmentType};
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::requests::people::enrollments;
 use crate::store::phrases::names;

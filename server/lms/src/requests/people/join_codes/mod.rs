@@ -9,7 +9,6 @@ use lectern_proto::internal::v1::{CourseRecord, EnrollmentRecord, JoinByCode, Jo
 use lectern_proto::v1::{self, CourseState, EnrollmentState, EnrollmentType, EventKind};
 
 use crate::access::prelude::*;
-use crate::access::{enrollment, sections};
 use crate::records::{account, dates};
 use crate::requests::admin::auth::HASH_BYTES;
 use crate::requests::people::enrollments;

@@ -22,7 +22,6 @@ use lectern_proto::v1::{
 use crate::access::actor::Actor;
 use crate::access::enrollment::{self, is_active_instructor, is_current};
 use crate::access::prelude::*;
-use crate::access::sections;
 use crate::requests::admin::accounts;
 use crate::requests::people::enrollments;
 use crate::requests::people::roster::planner::Planner;

@@ -6,14 +6,13 @@ use lectern_proto::internal::v1::{CourseRecord, EnrollmentRecord, UserRecord, Wo
 use lectern_proto::v1::{EnrollmentState, EnrollmentType, ImportAction, UserState};
 
 use crate::access::enrollment::{self, enrollment_state_label, is_current, role_label};
-use crate::access::sections;
+use crate::access::prelude::*;
 use crate::records::account;
 use crate::requests::people::roster::{Account, Member, PersonKey, PlannedSection};
 use crate::requests::people::sis::Row;
 use crate::requests::people::sis_users::{self, AccountMatch, PlannedUsers, ok_or_record};
 use crate::store::phrases;
 use crate::store::phrases::rows;
-use crate::store::prelude::*;
 
 /// Validates the rows of `enrollments.csv` and decides what each one changes. Only reads from the store.
 pub(crate) struct Planner<'a> {

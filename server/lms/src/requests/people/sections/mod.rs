@@ -7,7 +7,6 @@ use lectern_proto::internal::v1::SectionRecord;
 use lectern_proto::v1::{self, EnrollmentState, EventKind};
 
 use crate::access::prelude::*;
-use crate::access::{enrollment, sections};
 use crate::records::audience;
 use crate::requests::people::enrollments;
 use crate::rules::audit;

@@ -6,7 +6,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use lectern_proto::internal::v1::{ImportedRow, TeamSetRecord};
 use lectern_proto::v1::{self, ImportAction};
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::account;
 use crate::records::team::{find_set, team_in_set};

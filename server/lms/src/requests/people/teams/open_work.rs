@@ -8,7 +8,6 @@ use std::collections::BTreeSet;
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord};
 use lectern_proto::v1::OverrideSettings;
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::{assignment, dates, lateness, team_dates};
 use crate::requests::deadlines::extensions;

@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use lectern_proto::internal::v1::{AssignmentRecord, TeamJoin, TeamRecord, TeamSetRecord, Words};
 use lectern_proto::v1::{self, EventKind};
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::policy;
 use crate::records::quizzes::draw::Draw;

@@ -4,7 +4,6 @@
 use lectern_proto::internal::v1::{AssignmentRecord, TeamRecord};
 use lectern_proto::v1;
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::{assignment, audience, dates, grade, submission, team};
 

@@ -12,7 +12,6 @@ use lectern_proto::internal::v1::{
 use lectern_proto::v1::{self, ExamineeSelection, ExamineeState, QuizAttemptState};
 
 use crate::access::prelude::*;
-use crate::access::{enrollment, sections};
 use crate::records::quizzes::{attempt, quiz, results, score, time};
 use crate::records::{anonymous, audience, dates, extension, grade, submission, timed};
 use crate::rules::quizzes::{attempt_record, closing, completion};

@@ -5,7 +5,6 @@ use lectern_grading::results::OpenWork;
 use lectern_proto::internal::v1::{AssignmentRecord, CourseGradeRecord, EnrollmentRecord};
 use lectern_proto::v1::{self, CourseState, PersonRef};
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::admission::{self, Admissions};
 use crate::records::allowances::{self, Account, Book};

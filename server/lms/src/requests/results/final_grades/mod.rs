@@ -8,7 +8,6 @@ use lectern_grading::{Percent, scheme};
 use lectern_proto::internal::v1::{FinalGradeRecord, Words};
 use lectern_proto::v1::{self, EventKind};
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::final_grade;
 use crate::requests::results::{gradebook, grading_policy};

@@ -38,7 +38,6 @@ use lectern_proto::internal::v1::{AssignmentRecord, EnrollmentRecord};
 use lectern_proto::v1::{self, CourseTotal, GradebookCell, GradebookColumn, GradebookRow, OverrideSettings, PersonRef};
 
 use crate::access::prelude::*;
-use crate::access::{enrollment, sections};
 use crate::records::assignment::{self, points_possible};
 use crate::records::course_totals::{self, Ledger};
 use crate::records::dates::{self, EffectiveDates};

@@ -3,7 +3,6 @@
 use lectern_proto::v1;
 
 use super::Gradebook;
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::anonymous;
 use crate::records::gradebook_rows::Row;

@@ -9,7 +9,6 @@
 use lectern_proto::internal::v1::{CourseRecord, QuizAttemptRecord};
 use lectern_proto::v1::{CourseState, EnrollmentState, EnrollmentType};
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::quizzes::attempt::is_in_progress;
 

@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use lectern_proto::internal::v1::{AssignmentRecord, EnrollmentRecord, ScheduledRecalculation};
 use lectern_proto::v1::CourseState;
 
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::gradebook_rows::{Cell, Row};
 use crate::records::{anonymous, assignment, dates};

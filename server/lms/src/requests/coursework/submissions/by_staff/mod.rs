@@ -4,7 +4,6 @@ use lectern_proto::internal::v1::{FileUse, StaffSubmissionRecord, SubmissionReco
 use lectern_proto::v1;
 
 use super::{SubmissionTarget, check_files, check_texts, require_files};
-use crate::access::enrollment;
 use crate::access::prelude::*;
 use crate::records::{anonymous, dates, grade, submission};
 use crate::requests::coursework::uploads;

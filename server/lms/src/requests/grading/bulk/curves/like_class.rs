@@ -3,7 +3,6 @@
 use lectern_proto::internal::v1::{CurveRecord, GradeRecord};
 
 use crate::access::prelude::*;
-use crate::access::{enrollment, sections};
 use crate::records::curves;
 use crate::requests::grading::bulk::Plan;
 use crate::requests::grading::bulk::rule::Student;

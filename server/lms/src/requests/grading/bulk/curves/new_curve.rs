@@ -8,7 +8,6 @@ use lectern_proto::internal::v1::{AssignmentRecord, CurveRecord};
 use lectern_proto::v1::GradeRule;
 
 use crate::access::prelude::*;
-use crate::access::sections;
 use crate::records::assignment::points_possible;
 use crate::records::origin::Origin;
 use crate::records::{anonymous, audience, curves, grade};

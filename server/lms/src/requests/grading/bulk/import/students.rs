@@ -4,14 +4,13 @@ use lectern_proto::internal::v1::{AssignmentRecord, Words};
 
 use super::cells::without_quote;
 use super::{Columns, IdKind, Reader, Student, anonymous_assignment};
-use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::{account, anonymous};
 use crate::requests::grading::bulk::Plan;
 use crate::requests::people::sis::Line;
 use crate::requests::people::sis_users::ok_or_record;
 use crate::store::ids;
 use crate::store::phrases::rows;
-use crate::store::prelude::*;
 
 impl Reader<'_> {
     /// Identifies the row's student. On failure, adds an error to `errors` and returns `None`.

@@ -6,7 +6,6 @@ use lectern_proto::internal::v1::{AssignmentRecord, EnrollmentRecord};
 use lectern_proto::v1::{self, EventKind};
 
 use crate::access::prelude::*;
-use crate::access::{enrollment, sections};
 use crate::records::{anonymous, assigned_grader, assignment, audience};
 use crate::requests::grading::graders::{notifications, progress};
 use crate::rules::audit;

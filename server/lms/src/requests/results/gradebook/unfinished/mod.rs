@@ -8,14 +8,13 @@ use lectern_proto::internal::v1::{AssignmentRecord, FinalGradeRecord};
 use lectern_proto::v1::{CourseState, GradebookRow, Unfinished, UnfinishedKind};
 
 use super::Gradebook;
-use crate::access::enrollment;
+use crate::access::prelude::*;
 use crate::records::assignment::{self, points_possible};
 use crate::records::checks::pending;
 use crate::records::earn_back::Window;
 use crate::records::gradebook_rows::Cell;
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::{anonymous, assignment_counts, audience, dates, effective_attempt, grade, marking};
-use crate::store::prelude::*;
 
 /// An assignment whose score may still change for one student.
 #[derive(Clone, Copy)]
