@@ -23,8 +23,7 @@ use super::{Extensions, Target, after_outages, started, target_name, warnings};
 use crate::deadlines::outages::Outages;
 use crate::rule_change;
 use crate::rule_change::ConsentArgs;
-use crate::ui::dates;
-use crate::ui::dates::whole_seconds;
+use crate::ui::dates::{self, whole_seconds};
 
 pub async fn run(command: ExtensionCommand, session: &Session) -> Result<()> {
     match command {

@@ -21,7 +21,6 @@ use super::choices::{Choices, Layout};
 use super::criteria;
 use super::criteria::CriteriaImport;
 use crate::people::roster::Roster;
-use crate::ui::import_rows::to_student;
 use crate::ui::{import_rows, records};
 
 /// The changes that a grade file asks for.
@@ -212,7 +211,7 @@ impl CourseInfo {
                 (_, EnrollmentType::Student) => Eligibility::Ineligible("gets no grades".into()),
                 _ => Eligibility::Ineligible("is not a student".into()),
             };
-            Student { eligibility, ..to_student(member) }
+            Student { eligibility, ..import_rows::to_student(member) }
         });
         let assignments = book.columns.iter().map(assignment).collect();
         let course = Course { slug: details.slug.clone(), assignments, students: students.collect() };
