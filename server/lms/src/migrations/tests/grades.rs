@@ -29,7 +29,7 @@ fn adas_row(class: &Class) -> v1::GradebookRow {
 }
 
 fn is_told_of_corrections(class: &Class) -> bool {
-    class.view_of("ines").is_notified(NotificationKind::GradesCorrected)
+    class.view_of("ines").has_notification(NotificationKind::GradesCorrected)
 }
 
 /// In release 0.3.0, a bonus group could add more than its weight.

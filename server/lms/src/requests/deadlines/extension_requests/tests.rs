@@ -51,7 +51,7 @@ fn instructor_can_grant_extension_request() {
     assert_eq!(ask(&mut class, "ada", "hw1", 48, " ").unwrap_err(), "INVALID_ARGUMENT");
     assert_eq!(ask(&mut class, "ada", "hw1", 48, "flu").unwrap().state(), Pending);
     assert_eq!(due_ms(&class, "ada"), due);
-    assert!(class.view_of("ines").is_notified(NotificationKind::TimeRequested));
+    assert!(class.view_of("ines").has_notification(NotificationKind::TimeRequested));
 
     // The decision can come after the deadline.
     class.world.now_ms += 5 * HOUR_MS;
@@ -59,8 +59,8 @@ fn instructor_can_grant_extension_request() {
     let shorter = v1::DecideTimeRequestRequest { seconds: DAY_SECONDS, ..decision(true) };
     assert_eq!(decide(&mut class, "ines", shorter), Ok(Granted));
     assert_eq!([due_ms(&class, "ada"), due_ms(&class, "bob")], [due + DAY_MS, due]);
-    assert!(class.view_of("ada").is_notified(NotificationKind::Dates));
-    assert!(!class.view_of("ines").is_notified(NotificationKind::TimeRequested));
+    assert!(class.view_of("ada").has_notification(NotificationKind::Dates));
+    assert!(!class.view_of("ines").has_notification(NotificationKind::TimeRequested));
     assert_eq!(decide(&mut class, "ines", decision(true)).unwrap_err(), "NOT_FOUND");
 }
 
@@ -69,7 +69,7 @@ fn student_is_notified_of_declined_request() {
     let mut class = class_with(&[]);
     ask(&mut class, "ada", "hw1", 48, "holiday").unwrap();
     assert_eq!(decide(&mut class, "ines", decision(false)), Ok(Declined));
-    assert!(class.view_of("ada").is_notified(NotificationKind::TimeDeclined));
+    assert!(class.view_of("ada").has_notification(NotificationKind::TimeDeclined));
     assert_eq!(class.seen_by("ada", "hw1").late_terms.unwrap().request.unwrap().state(), Declined);
 }
 
