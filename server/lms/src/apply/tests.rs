@@ -4,6 +4,8 @@ use lectern_proto::v1::SignOutRequest;
 use super::*;
 use crate::store::lookup;
 use crate::store::memory::MemoryStore;
+use crate::store::overlay::Change;
+use crate::store::tables::Table;
 
 const SEED: &str = "01K40000000000000000000000";
 
@@ -64,14 +66,9 @@ fn unknown_command_stops_the_node() {
 #[test]
 fn newer_record_format_stops_the_node() {
     let mut store = MemoryStore::default();
-    let value = Some(vec![2, 0]);
-    store.commit(vec![crate::Change {
-        table: crate::store::tables::Table::Cluster,
-        key: lookup::CLUSTER_KEY.into(),
-        value,
-    }]);
+    store.commit(vec![Change { table: Table::Cluster, key: lookup::CLUSTER_KEY.into(), value: Some(vec![2, 0]) }]);
     let error = run(&mut store, &advance(1).encode_to_vec()).unwrap_err();
-    let format = StoreError::UnknownFormat { table: crate::store::tables::Table::Cluster, format: 2 };
+    let format = StoreError::UnknownFormat { table: Table::Cluster, format: 2 };
     assert_eq!(error, ApplyError::Store(format));
 }
 

@@ -14,18 +14,9 @@ fn set_limit(class: &mut Class, user: &str, sections: &[&str]) -> RunResult<v1::
     update(class, user, v1::UpdateEnrollmentRequest { only_sections, ..Default::default() })
 }
 
-/// Creates a class with ada in section A, bob in section B, and the TA tom limited to section A.
-fn class() -> Class {
-    let mut class = Class::new();
-    class.move_to("ada", "A");
-    class.move_to("bob", "B");
-    set_limit(&mut class, "tom", &["A"]).unwrap();
-    class
-}
-
 #[test]
 fn limited_ta_grades_only_own_sections() {
-    let mut class = class();
+    let mut class = Class::with_sections();
     class.assignment("hw1", 10, |_| {});
     class.submission("hw1", "ada", 1, false);
     class.submission("hw1", "bob", 1, false);
@@ -45,7 +36,7 @@ fn limited_ta_grades_only_own_sections() {
 
 #[test]
 fn other_sections_are_not_counted_for_limited_ta() {
-    let mut class = class();
+    let mut class = Class::with_sections();
     let (ada, bob) = (class.ada.clone(), class.bob.clone());
     let hw1 = class.assignment("hw1", 10, |_| {});
     for user_id in [&ada, &bob] {
@@ -95,7 +86,7 @@ fn other_sections_are_not_counted_for_limited_ta() {
 
 #[test]
 fn material_open_count_respects_section_limit() {
-    let mut class = class();
+    let mut class = Class::with_sections();
     let upload_id = class.upload("ines", &[("notes.md", b"words")]);
     let request = v1::CreateMaterialRequest { slug: "notes".into(), title: "Notes".into(), upload_id, ..cs101() };
     class.send("ines", request).unwrap();
@@ -111,7 +102,7 @@ fn material_open_count_respects_section_limit() {
 
 #[test]
 fn limited_ta_cannot_identify_authors_in_other_sections() {
-    let mut class = class();
+    let mut class = Class::with_sections();
     for who in ["ada", "bob"] {
         let request = v1::CreateThreadRequest {
             title: format!("Asked by somebody in {who}'s place"),
@@ -132,7 +123,7 @@ fn limited_ta_cannot_identify_authors_in_other_sections() {
 
 #[test]
 fn section_limit_is_only_valid_for_ta_and_existing_sections() {
-    let mut class = class();
+    let mut class = Class::with_sections();
     assert_eq!(set_limit(&mut class, "ines", &["A"]).unwrap_err(), "INVALID_ARGUMENT");
     assert_eq!(set_limit(&mut class, "tom", &["C"]).unwrap_err(), "NOT_FOUND");
     let tom = set_limit(&mut class, "tom", &["B", "A", "B"]).unwrap();
@@ -150,7 +141,7 @@ fn section_limit_is_only_valid_for_ta_and_existing_sections() {
 /// The `limit_section_privileges` column comes from Canvas's roster format.
 #[test]
 fn section_limit_of_ta_is_imported_from_roster() {
-    let mut class = class();
+    let mut class = Class::with_sections();
     let import = |class: &mut Class, limited: &str| {
         let csv = format!("user_id,role,section_id,limit_section_privileges\nsis-tom,ta,B,{limited}\n");
         let done = class.send("ines", v1::ImportRosterRequest { enrollments_csv: csv.into_bytes(), ..cs101() })?;
@@ -180,7 +171,7 @@ fn section_limit_of_ta_is_imported_from_roster() {
 
 #[test]
 fn completed_student_has_read_only_access() {
-    let mut class = class();
+    let mut class = Class::with_sections();
     class.assignment("hw1", 10, |_| {});
     class.submission("hw1", "ada", 1, false);
     let state =

@@ -7,13 +7,6 @@ use crate::fixture::{Class, cs101, on};
 use crate::records::submission;
 use crate::rules::preview;
 
-/// Returns a class with ada in section A and bob in section B. The TA tom is limited to A.
-fn class() -> Class {
-    let mut class = Class::new();
-    class.split_into_sections();
-    class
-}
-
 /// Runs a handler that checks nothing and grades bob, under the rules of `body`.
 fn grade_bob(class: &Class, who: &str, body: &Body, assignment_id: &str) -> bool {
     let handle = |tx: &mut Tx<'_, '_>| {
@@ -25,7 +18,7 @@ fn grade_bob(class: &Class, who: &str, body: &Body, assignment_id: &str) -> bool
 
 #[test]
 fn careless_handler_is_held_to_the_contract() {
-    let mut class = class();
+    let mut class = Class::with_sections();
     let id = class.assignment("hw", 10, |_| {});
     for (body, allowed) in [
         (Body::SetGrade(v1::SetGradeRequest { ..cs101() }), &["ines", "root"][..]),
@@ -40,7 +33,7 @@ fn careless_handler_is_held_to_the_contract() {
 
 #[test]
 fn limited_ta_changes_only_assignments_of_own_sections() {
-    let mut class = class();
+    let mut class = Class::with_sections();
     for (slug, sections, is_own) in
         [("all", &[][..], false), ("b", &["B"], false), ("ab", &["A", "B"], false), ("a", &["A"], true)]
     {
@@ -53,7 +46,7 @@ fn limited_ta_changes_only_assignments_of_own_sections() {
 
 #[test]
 fn only_meetings_of_the_guest_admit_guests() {
-    let mut class = class();
+    let mut class = Class::with_sections();
     class.create_work("ines", "exam", |_| {}).unwrap();
     for (slug, sections) in [("lab", vec![]), ("lab-a", vec!["A".to_owned()])] {
         let types = vec![SubmissionType::None.into()];
@@ -77,7 +70,7 @@ fn only_meetings_of_the_guest_admit_guests() {
 
 #[test]
 fn hidden_score_shows_neither_an_assignment_nor_a_retake() {
-    let mut class = class();
+    let mut class = Class::with_sections();
     class.set_allowance("retakes", 1).unwrap();
     class.create_work("ines", "exam-b", |it| (it.sections, it.post_manually) = (vec!["B".into()], true)).unwrap();
     let retake = Some(v1::Retake { allowance: "retakes".into(), units: 1 });
@@ -91,7 +84,7 @@ fn hidden_score_shows_neither_an_assignment_nor_a_retake() {
 
 #[test]
 fn anonymous_work_withholds_balances_from_tas() {
-    let mut class = class();
+    let mut class = Class::with_sections();
     class.set_policy(v1::GradingPolicy { late_days: 2, ..Default::default() }).unwrap();
     class.assignment("essay", 10, |it| it.anonymous_grading = true);
     let request = v1::ListAllowancesRequest { user: "ada".into(), ..cs101() };
@@ -121,7 +114,7 @@ fn teammate_does_not_read_the_reason() {
 
 #[test]
 fn removed_student_sees_no_later_work() {
-    let mut class = class();
+    let mut class = Class::with_sections();
     class.create_work("ines", "hw1", |_| {}).unwrap();
     class.give_points("hw1", "ada", 80);
     class.by("ines").set_enrollment_state("ada", v1::EnrollmentState::Deleted).unwrap();

@@ -3,6 +3,7 @@ use lectern_proto::v1::{AssignmentSettings, SubmissionType};
 
 use super::*;
 use crate::fixture::{Class, HOUR_MS, cs101, on};
+use crate::store::overlay::Change;
 
 /// The size in bytes that a recorded outcome must stay below once its long texts are omitted.
 const MAX_RECORD_BYTES: usize = 2_000;
@@ -26,7 +27,7 @@ fn assert_retry_restores_texts(class: &mut Class, who: &str, body: Body, texts: 
     assert!(record.outcome.len() < MAX_RECORD_BYTES, "the stored outcome is too large: {} bytes", record.outcome.len());
     assert_eq!(class.world.run_with_key(who, "k", body), first);
     // Delete the record so that the next call can reuse the key.
-    class.world.store.commit(vec![crate::Change {
+    class.world.store.commit(vec![Change {
         table: Table::Idempotency,
         key: tables::Idempotency.key(key),
         value: None,

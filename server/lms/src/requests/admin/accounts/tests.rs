@@ -6,13 +6,6 @@ use crate::fixture::{ADMIN, RunResult};
 use crate::records::account::{by_sis_id, by_username};
 use crate::testing::World;
 
-fn world() -> World {
-    let mut world = World::new();
-    world.person("root", ADMIN);
-    world.person("ada", AccountRights::default());
-    world
-}
-
 fn create(username: &str) -> CreateUserRequest {
     CreateUserRequest { username: username.into(), name: "Somebody".into(), ..Default::default() }
 }
@@ -47,7 +40,7 @@ fn bootstrap_invites_first_admin_once() {
 
 #[test]
 fn create_user_validates_fields() {
-    let mut world = world();
+    let mut world = World::with_root_and_ada();
     let request = CreateUserRequest { sis_user_id: "S1".into(), email: "bob@example.org".into(), ..create(" Bob.X ") };
     let user = world.send("root", request.clone()).unwrap().user.unwrap();
     assert_eq!((user.username.as_str(), user.state()), ("bob.x", UserState::Invited));
@@ -64,7 +57,7 @@ fn create_user_validates_fields() {
 
 #[test]
 fn only_admins_manage_accounts() {
-    let mut world = world();
+    let mut world = World::with_root_and_ada();
     assert_eq!(world.send("ada", create("bob")), Err("WRONG_ROLE".into()));
     assert_eq!(run_update(&mut world, "ada", update("root", UserState::Suspended)), Err("WRONG_ROLE".into()));
     let listed = world.ask("ada", &ListUsersRequest::default());
@@ -73,7 +66,7 @@ fn only_admins_manage_accounts() {
 
 #[test]
 fn users_can_only_change_own_time_zone() {
-    let mut world = world();
+    let mut world = World::with_root_and_ada();
     let zone = |user: &str| UpdateUserRequest {
         user: user.into(),
         time_zone: Some("Asia/Tokyo".into()),
@@ -94,7 +87,7 @@ fn users_can_only_change_own_time_zone() {
 /// The error also explains how to make the SIS id available again.
 #[test]
 fn error_for_duplicate_sis_id_identifies_its_owner() {
-    let mut world = world();
+    let mut world = World::with_root_and_ada();
     let refused = |world: &mut World| {
         let request = CreateUserRequest { sis_user_id: "sis-ada".into(), ..create("ada2") };
         world.expect_refusal("root", Body::CreateUser(request)).message
@@ -106,7 +99,7 @@ fn error_for_duplicate_sis_id_identifies_its_owner() {
 
 #[test]
 fn changing_sis_id_frees_old_id() {
-    let mut world = world();
+    let mut world = World::with_root_and_ada();
     let sis_id = |user: &str, id: &str| UpdateUserRequest {
         user: user.into(),
         sis_user_id: Some(id.into()),
@@ -134,7 +127,7 @@ fn changing_sis_id_frees_old_id() {
 
 #[test]
 fn demoted_admin_loses_rights_immediately() {
-    let mut world = world();
+    let mut world = World::with_root_and_ada();
     world.person("second", ADMIN);
     let request =
         UpdateUserRequest { user: "second".into(), rights: Some(AccountRights::default()), ..Default::default() };
@@ -144,7 +137,7 @@ fn demoted_admin_loses_rights_immediately() {
 
 #[test]
 fn suspension_revokes_tokens_and_is_reversible() {
-    let mut world = world();
+    let mut world = World::with_root_and_ada();
     run_update(&mut world, "root", update("ada", UserState::Suspended)).unwrap();
     let asked = world.ask("ada", &GetUserRequest { user: "ada".into() });
     assert_eq!(asked.unwrap_err(), "NOT_SIGNED_IN");
@@ -154,7 +147,7 @@ fn suspension_revokes_tokens_and_is_reversible() {
 
 #[test]
 fn unused_account_cannot_be_set_active() {
-    let mut world = world();
+    let mut world = World::with_root_and_ada();
     world.send("root", create("bob")).unwrap();
     assert_eq!(run_update(&mut world, "root", update("bob", UserState::Active)), Err("WRONG_STATE".into()));
     run_update(&mut world, "root", update("bob", UserState::Suspended)).unwrap();
@@ -163,7 +156,7 @@ fn unused_account_cannot_be_set_active() {
 
 #[test]
 fn reinstated_unused_account_becomes_invited() {
-    let mut world = world();
+    let mut world = World::with_root_and_ada();
     world.send("root", create("bob")).unwrap();
     run_update(&mut world, "root", update("bob", UserState::Suspended)).unwrap();
     let reinstate = update("bob", UserState::Active);
@@ -172,7 +165,7 @@ fn reinstated_unused_account_becomes_invited() {
 
 #[test]
 fn cannot_remove_last_active_admin() {
-    let mut world = world();
+    let mut world = World::with_root_and_ada();
     let no_rights =
         UpdateUserRequest { user: "root".into(), rights: Some(AccountRights::default()), ..Default::default() };
     for request in [update("root", UserState::Suspended), update("root", UserState::Deleted), no_rights] {
@@ -185,7 +178,7 @@ fn cannot_remove_last_active_admin() {
 
 #[test]
 fn deleting_account_keeps_record_but_deactivates_enrollments() {
-    let mut world = world();
+    let mut world = World::with_root_and_ada();
     let course_id = world.course("cs101");
     let ada = lookup::user(&world.store, "ada").unwrap().unwrap().user.unwrap().user_id;
     world.enroll(&course_id, &ada, EnrollmentType::Student);
@@ -201,7 +194,7 @@ fn deleting_account_keeps_record_but_deactivates_enrollments() {
 
 #[test]
 fn changes_to_rights_and_state_are_audited() {
-    let mut world = world();
+    let mut world = World::with_root_and_ada();
     let request = UpdateUserRequest { rights: Some(ADMIN), ..update("ada", UserState::Suspended) };
     run_update(&mut world, "root", request).unwrap();
     let entries = world.ask("root", &ListAuditRequest::default()).unwrap().entries;
@@ -215,7 +208,7 @@ fn changes_to_rights_and_state_are_audited() {
 
 #[test]
 fn account_is_visible_to_its_owner_and_to_admins_and_staff() {
-    let mut world = world();
+    let mut world = World::with_root_and_ada();
     let course_id = world.course("cs101");
     world.member(&course_id, "ta", EnrollmentType::Ta);
     world.member(&course_id, "bob", EnrollmentType::Student);
@@ -227,7 +220,7 @@ fn account_is_visible_to_its_owner_and_to_admins_and_staff() {
 
 #[test]
 fn get_user_lists_only_visible_courses() {
-    let mut world = world();
+    let mut world = World::with_root_and_ada();
     let bob = world.person("bob", AccountRights::default());
     let ta = world.person("ta", AccountRights::default());
     for (slug, staffed) in [("cs101", true), ("hist1", false)] {
@@ -248,7 +241,7 @@ fn get_user_lists_only_visible_courses() {
 
 #[test]
 fn user_list_is_sorted_filtered_and_paginated() {
-    let mut world = world();
+    let mut world = World::with_root_and_ada();
     for username in ["carl", "bert", "zoe"] {
         world.person(username, AccountRights::default());
     }
@@ -267,7 +260,7 @@ fn user_list_is_sorted_filtered_and_paginated() {
 
 #[test]
 fn admin_changes_username() {
-    let mut world = world();
+    let mut world = World::with_root_and_ada();
     let rename =
         |user: &str, to: &str| UpdateUserRequest { user: user.into(), username: Some(to.into()), ..Default::default() };
     assert_eq!(run_update(&mut world, "ada", rename("ada", "dan")), Err("WRONG_ROLE".into()));

@@ -6,13 +6,6 @@ use crate::access::enrollment;
 use crate::fixture::{ADMIN, DAY_MS, RunResult, sample};
 use crate::testing::{World, token};
 
-fn world() -> World {
-    let mut world = World::new();
-    world.person("root", ADMIN);
-    world.person("ada", AccountRights::default());
-    world
-}
-
 fn issue(world: &mut World, by: &str, username: &str, version: u64, token_id: Vec<u8>) -> RunResult<SignInResponse> {
     let request = IssueToken {
         user_id: world.user_id(username).into(),
@@ -47,7 +40,7 @@ fn own_tokens(world: &World, username: &str) -> Vec<Token> {
 
 #[test]
 fn sign_in_response_omits_token_secret() {
-    let mut world = world();
+    let mut world = World::with_root_and_ada();
     let response = issue(&mut world, "", "ada", 1, vec![1; 32]).unwrap();
     assert_eq!((response.token.as_str(), response.token_id), ("", to_hex([1; 32])));
     assert_eq!(response.expires_at_ms, world.now_ms + DAY_MS);
@@ -57,7 +50,7 @@ fn sign_in_response_omits_token_secret() {
 
 #[test]
 fn rejects_stale_password_or_suspended_account() {
-    let mut world = world();
+    let mut world = World::with_root_and_ada();
     assert_eq!(issue(&mut world, "", "ada", 2, vec![1; 32]), Err("BAD_CREDENTIALS".into()));
     world.suspend("ada");
     assert_eq!(issue(&mut world, "", "ada", 1, vec![1; 32]), Err("ACCOUNT_INACTIVE".into()));
@@ -66,7 +59,7 @@ fn rejects_stale_password_or_suspended_account() {
 /// Suspending the admin again invalidates the code.
 #[test]
 fn code_from_operator_reactivates_suspended_admin() {
-    let mut world = world();
+    let mut world = World::with_root_and_ada();
     world.person("boss", ADMIN);
     world.suspend("boss");
     let issue_admin_code = |world: &mut World| {
@@ -90,7 +83,7 @@ fn code_from_operator_reactivates_suspended_admin() {
 /// The user id in the request is ignored.
 #[test]
 fn named_token_belongs_to_caller() {
-    let mut world = world();
+    let mut world = World::with_root_and_ada();
     let response = issue(&mut world, "ada", "root", 0, vec![1; 32]).unwrap();
     assert_eq!(response.user.unwrap().username, "ada");
     assert_eq!(issue(&mut world, "", "ada", 0, vec![2; 32]), Err("NOT_SIGNED_IN".into()));
@@ -104,7 +97,7 @@ fn named_token_belongs_to_caller() {
 /// Named tokens are never evicted.
 #[test]
 fn sign_in_evicts_least_recently_used_token() {
-    let mut world = world();
+    let mut world = World::with_root_and_ada();
     issue(&mut world, "ada", "ada", 0, vec![200; 32]).unwrap();
     for n in 1..u8::try_from(limits::TOKENS_PER_USER / 2).unwrap() {
         world.now_ms += 1;
@@ -119,7 +112,7 @@ fn sign_in_evicts_least_recently_used_token() {
 
 #[test]
 fn rejects_named_tokens_over_limit() {
-    let mut world = world();
+    let mut world = World::with_root_and_ada();
     for n in 0..u8::try_from(limits::TOKENS_PER_USER / 2).unwrap() {
         issue(&mut world, "ada", "ada", 0, vec![n; 32]).unwrap();
     }
@@ -132,7 +125,7 @@ fn rejects_named_tokens_over_limit() {
 
 #[test]
 fn activation_consumes_code_and_activates_enrollments() {
-    let mut world = world();
+    let mut world = World::with_root_and_ada();
     let course_id = world.course("cs101");
     world.send("root", sample::user("bob", "Bob")).unwrap();
     world.send("root", sample::student("bob")).unwrap();
@@ -155,7 +148,7 @@ fn activation_consumes_code_and_activates_enrollments() {
 
 #[test]
 fn rejects_expired_code() {
-    let mut world = world();
+    let mut world = World::with_root_and_ada();
     set_code(&mut world, "ada", vec![9; 32]);
     world.now_ms += DAY_MS;
     assert_eq!(activate(&mut world, "ada", vec![9; 32], vec![1; 32]), Err("BAD_CREDENTIALS".into()));
@@ -164,7 +157,7 @@ fn rejects_expired_code() {
 /// The old password keeps working until the reset code is used.
 #[test]
 fn using_reset_code_revokes_all_tokens() {
-    let mut world = world();
+    let mut world = World::with_root_and_ada();
     set_code(&mut world, "ada", vec![9; 32]);
     issue(&mut world, "", "ada", 1, vec![1; 32]).unwrap();
     activate(&mut world, "ada", vec![9; 32], vec![2; 32]).unwrap();
@@ -175,7 +168,7 @@ fn using_reset_code_revokes_all_tokens() {
 
 #[test]
 fn password_reset_leaves_invitations_pending() {
-    let mut world = world();
+    let mut world = World::with_root_and_ada();
     let course_id = world.course("cs101");
     let invite = lectern_proto::v1::EnrollRequest { invite: true, ..sample::student("ada") };
     world.send("root", invite).unwrap();
@@ -187,7 +180,7 @@ fn password_reset_leaves_invitations_pending() {
 
 #[test]
 fn password_change_revokes_other_tokens() {
-    let mut world = world();
+    let mut world = World::with_root_and_ada();
     issue(&mut world, "", "ada", 1, vec![1; 32]).unwrap();
     let set = |version| SetPassword { old_password_version: version, password_hash: "$new".into() };
     world.send("ada", set(1)).unwrap();
@@ -200,7 +193,7 @@ fn password_change_revokes_other_tokens() {
 
 #[test]
 fn only_owner_or_admin_can_revoke_token() {
-    let mut world = world();
+    let mut world = World::with_root_and_ada();
     world.person("eve", AccountRights::default());
     let revoke = |who: &str| RevokeTokenRequest { token_id: to_hex(token(who)) };
     assert_eq!(world.send("eve", revoke("ada")), Err("NOT_FOUND".into()));
@@ -215,7 +208,7 @@ fn only_owner_or_admin_can_revoke_token() {
 
 #[test]
 fn who_am_i_returns_user_and_time() {
-    let mut world = world();
+    let mut world = World::with_root_and_ada();
     world.now_ms += 5;
     world.send("ada", Touch {}).unwrap();
     let me = world.ask("ada", &WhoAmIRequest {}).unwrap();
@@ -225,7 +218,7 @@ fn who_am_i_returns_user_and_time() {
 
 #[test]
 fn token_is_deleted_on_expiry() {
-    let mut world = world();
+    let mut world = World::with_root_and_ada();
     issue(&mut world, "ada", "ada", 0, vec![7; HASH_BYTES]).unwrap();
     let before = world.store.len(Table::Tokens);
     world.now_ms += DAY_MS - 1;

@@ -42,10 +42,6 @@ fn import_request(csv: &str, keep_curve: bool) -> v1::ChangeGradesRequest {
     v1::ChangeGradesRequest { what: Some(What::Csv(csv.into())), keep_curve, ..on("hw1") }
 }
 
-fn preview(class: &Class, request: &v1::ChangeGradesRequest) -> v1::ChangeGradesResponse {
-    class.world.query("ines", |view| preview_grades(view, request)).unwrap()
-}
-
 /// As a TA, gives Ada a score.
 fn give(class: &mut Class, route: Route, points: i64, keep_curve: bool) {
     let set = set_request(class, points, keep_curve);
@@ -294,7 +290,8 @@ fn regrade_to_final_score_gives_exactly_that() {
 fn import_preview_says_what_happens_to_curves() {
     let class = curved_class();
     let previewed = |points, keep_curve| {
-        let response = preview(&class, &import_request(&format!("student,score\nada,{points}\n"), keep_curve));
+        let request = import_request(&format!("student,score\nada,{points}\n"), keep_curve);
+        let response = class.world.query("ines", |view| preview_grades(view, &request)).unwrap();
         (response.curves_removed, response.changes[0].clone())
     };
 
