@@ -114,8 +114,7 @@ impl Listing<Instructor> for TestResults {
     fn list(&self) -> Rows<Self> {
         let name = |row: &Row| labels::name(row.check.student.as_ref());
         let columns = vec![
-            Column::new("student", Width::Fill(2), move |row: &Row, _| Line::raw(name(row)))
-                .sorted_by(move |a, b| name(a).cmp(&name(b))),
+            Column::text("student", Width::Fill(2), name),
             Column::new("attempt", Width::Fixed(7), |row: &Row, _| Line::raw(row.check.attempt.to_string())).right(),
             Column::new("result", Width::Fill(3), |row: &Row, ctx| row.result(ctx))
                 .sorted_by(|a, b| a.score().cmp(&b.score())),

@@ -83,8 +83,7 @@ impl Listing<Instructor> for List {
 fn columns() -> Vec<Column<v1::Assignment>> {
     vec![
         Column::new("title", Width::Fill(2), assignment::screen::title).min_width(19),
-        Column::new("course", Width::Fixed(10), |it: &v1::Assignment, _| Line::raw(it.course_slug.clone()))
-            .sorted_by(|a, b| a.course_slug.cmp(&b.course_slug)),
+        Column::text("course", Width::Fixed(10), |it: &v1::Assignment| it.course_slug.clone()),
         Column::new("name", Width::Fixed(12), |it: &v1::Assignment, _| Line::raw(it.slug.clone())).drop_order(1),
         Column::new("due", Width::Fixed(17), assignment::screen::due)
             .drop_order(2)

@@ -238,8 +238,7 @@ fn columns() -> Vec<Column<v1::ImportRow>> {
         })
         .drop_order(1)
         .sorted_by(|a, b| a.action.cmp(&b.action)),
-        Column::new("who", Width::Fill(1), |row: &Row, _| Line::raw(row.subject.clone()))
-            .sorted_by(|a, b| a.subject.cmp(&b.subject)),
+        Column::text("who", Width::Fill(1), |row: &Row| row.subject.clone()),
         Column::new("result", Width::Fill(3), |row: &Row, _| Line::raw(row.message.clone())).min_width(24),
     ]
 }

@@ -79,11 +79,8 @@ fn issue_code(user: &v1::User) -> Job {
 fn columns() -> Vec<Column<v1::User>> {
     type Row = v1::User;
     vec![
-        Column::new("username", Width::Fixed(14), |user: &Row, _| Line::raw(user.username.clone()))
-            .sorted_by(|a, b| a.username.cmp(&b.username)),
-        Column::new("name", Width::Fill(2), |user: &Row, _| Line::raw(user.name.clone()))
-            .min_width(18)
-            .sorted_by(|a, b| a.name.cmp(&b.name)),
+        Column::text("username", Width::Fixed(14), |user: &Row| user.username.clone()),
+        Column::text("name", Width::Fill(2), |user: &Row| user.name.clone()).min_width(18),
         Column::new("state", Width::Fixed(9), |user: &Row, ctx| {
             let style = match user.state() {
                 v1::UserState::Active => ctx.theme.text,

@@ -6,7 +6,6 @@ use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
-use ratatui::text::Line;
 
 use super::keys::ACCESSES_SCOPE;
 use super::{Accesses, MAX_SHOWN, NO_ACCESSES};
@@ -64,17 +63,9 @@ fn columns() -> Vec<Column<v1::Access>> {
     type Row = v1::Access;
     let (reader, student) = (|it: &Row| labels::name(it.reader.as_ref()), |it: &Row| labels::name(it.student.as_ref()));
     vec![
-        Column::new("when", Width::Fixed(17), |it: &Row, ctx| Line::raw(ctx.time(it.first_at_ms)))
-            .drop_order(1)
-            .sorted_by(|a, b| a.first_at_ms.cmp(&b.first_at_ms)),
-        Column::new("who", Width::Fill(1), move |it: &Row, _| Line::raw(reader(it)))
-            .min_width(14)
-            .sorted_by(move |a, b| reader(a).cmp(&reader(b))),
-        Column::new("read the work of", Width::Fill(1), move |it: &Row, _| Line::raw(student(it)))
-            .min_width(16)
-            .sorted_by(move |a, b| student(a).cmp(&student(b))),
-        Column::new("at", Width::Fixed(12), |it: &Row, _| Line::raw(it.assignment_slug.clone()))
-            .drop_order(2)
-            .sorted_by(|a, b| a.assignment_slug.cmp(&b.assignment_slug)),
+        Column::time("when", Width::Fixed(17), |it: &Row| Some(it.first_at_ms)).drop_order(1),
+        Column::text("who", Width::Fill(1), reader).min_width(14),
+        Column::text("read the work of", Width::Fill(1), student).min_width(16),
+        Column::text("at", Width::Fixed(12), |it: &Row| it.assignment_slug.clone()).drop_order(2),
     ]
 }

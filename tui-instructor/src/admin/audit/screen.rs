@@ -108,12 +108,8 @@ fn action_label(action: &str) -> String {
 fn columns() -> Vec<Column<v1::AuditEntry>> {
     type Row = v1::AuditEntry;
     vec![
-        Column::new("when", Width::Fixed(17), |it: &Row, ctx| Line::raw(ctx.time(it.at_ms)))
-            .drop_order(1)
-            .sorted_by(|a, b| a.at_ms.cmp(&b.at_ms)),
-        Column::new("who", Width::Fixed(12), |it: &Row, _| Line::raw(labels::username(it.actor.as_ref())))
-            .drop_order(2)
-            .sorted_by(|a, b| labels::username(a.actor.as_ref()).cmp(&labels::username(b.actor.as_ref()))),
+        Column::time("when", Width::Fixed(17), |it: &Row| Some(it.at_ms)).drop_order(1),
+        Column::text("who", Width::Fixed(12), |it: &Row| labels::username(it.actor.as_ref())).drop_order(2),
         Column::new("what", Width::Fixed(18), |it: &Row, _| Line::raw(action_label(&it.action)))
             .sorted_by(|a, b| a.action.cmp(&b.action)),
         Column::new("of", Width::Fill(2), |it: &Row, _| Line::raw(it.subject.clone())).min_width(16),

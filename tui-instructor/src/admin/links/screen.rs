@@ -105,8 +105,7 @@ fn link_form(old: Option<&v1::AccountLink>) -> FormScreen {
 fn columns() -> Vec<Column<v1::AccountLink>> {
     type Row = v1::AccountLink;
     vec![
-        Column::new("account", Width::Fixed(14), |link: &Row, _| Line::raw(account(link).to_owned()))
-            .sorted_by(|a, b| account(a).cmp(account(b))),
+        Column::text("account", Width::Fixed(14), |link: &Row| account(link).to_owned()),
         Column::new("person", Width::Fill(1), |link: &Row, _| Line::raw(name_at_provider(link))),
         Column::new("state", Width::Fixed(8), |link: &Row, ctx| {
             let style = match link.state() {

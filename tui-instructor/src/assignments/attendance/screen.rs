@@ -303,9 +303,7 @@ fn columns() -> Vec<Column<v1::AttendanceRow>> {
     type Row = v1::AttendanceRow;
     let name = |it: &Row| labels::name(it.student.as_ref());
     vec![
-        Column::new("student", Width::Fill(2), move |it: &Row, _| Line::raw(name(it)))
-            .min_width(18)
-            .sorted_by(move |a, b| name(a).cmp(&name(b))),
+        Column::text("student", Width::Fill(2), name).min_width(18),
         Column::new("section", Width::Fill(1), |it: &Row, _| Line::raw(it.sections.join(", "))).drop_order(2),
         Column::new("state", Width::Fixed(7), |it: &Row, ctx| {
             let style = match it.presence() {

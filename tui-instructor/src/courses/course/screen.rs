@@ -75,11 +75,8 @@ fn term_key(course: &v1::Course) -> (Option<i64>, &str) {
 fn columns() -> Vec<Column<v1::Course>> {
     type Row = v1::Course;
     vec![
-        Column::new("course", Width::Fixed(12), |it: &Row, _| Line::raw(it.slug.clone()))
-            .sorted_by(|a, b| a.slug.cmp(&b.slug)),
-        Column::new("title", Width::Fill(1), |it: &Row, _| Line::raw(it.title.clone()))
-            .min_width(24)
-            .sorted_by(|a, b| a.title.cmp(&b.title)),
+        Column::text("course", Width::Fixed(12), |it: &Row| it.slug.clone()),
+        Column::text("title", Width::Fill(1), |it: &Row| it.title.clone()).min_width(24),
         Column::new("term", Width::Fixed(14), |it: &Row, _| Line::raw(it.term.clone()))
             .drop_order(2)
             .sorted_by(|a, b| term_key(a).cmp(&term_key(b))),

@@ -8,7 +8,6 @@ use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::preview::Preview;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
-use ratatui::text::Line;
 
 use super::keys::OPENINGS_SCOPE;
 use super::{NO_OPENINGS, Openings, openings_of};
@@ -70,12 +69,7 @@ impl Listing<Instructor> for List {
 fn columns() -> Vec<Column<Opening>> {
     let name = |opening: &Opening| opening.student.clone().unwrap_or_default().name;
     vec![
-        Column::new("student", Width::Fill(1), move |opening: &Opening, _| Line::raw(name(opening)))
-            .min_width(12)
-            .sorted_by(move |a, b| name(a).cmp(&name(b))),
-        Column::new("first opened", Width::Fixed(18), |opening: &Opening, ctx| {
-            Line::raw(ctx.time(opening.opened_at_ms))
-        })
-        .sorted_by(|a, b| a.opened_at_ms.cmp(&b.opened_at_ms)),
+        Column::text("student", Width::Fill(1), name).min_width(12),
+        Column::time("first opened", Width::Fixed(18), |opening: &Opening| Some(opening.opened_at_ms)),
     ]
 }

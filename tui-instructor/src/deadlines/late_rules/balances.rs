@@ -46,8 +46,7 @@ impl Listing<Instructor> for List {
     fn list(&self) -> Rows<Self> {
         let name = |row: &Self::Row| row.student.as_ref().map_or_default(names::with_username);
         let columns = vec![
-            Column::new("student", Width::Fill(1), move |row: &Self::Row, _| Line::raw(name(row)))
-                .sorted_by(move |a, b| name(a).cmp(&name(b))),
+            Column::text("student", Width::Fill(1), name),
             Column::new("left", Width::Fill(1), |row: &Self::Row, _| Line::raw(balances(&row.allowances))),
         ];
         let table = Table::new(columns, name, "No students yet.");

@@ -219,11 +219,8 @@ fn target_label(row: &v1::MovedDates) -> String {
 fn moved_columns() -> Vec<Column<v1::MovedDates>> {
     type Row = v1::MovedDates;
     vec![
-        Column::new("assignment", Width::Fixed(12), |row: &Row, _| Line::raw(row.assignment_slug.clone()))
-            .sorted_by(|a, b| a.assignment_slug.cmp(&b.assignment_slug)),
-        Column::new("for", Width::Fixed(14), |row: &Row, _| Line::raw(target_label(row)))
-            .drop_order(1)
-            .sorted_by(|a, b| target_label(a).cmp(&target_label(b))),
+        Column::text("assignment", Width::Fixed(12), |row: &Row| row.assignment_slug.clone()),
+        Column::text("for", Width::Fixed(14), target_label).drop_order(1),
         Column::new("due", Width::Fixed(17), |row: &Row, ctx| Line::raw(ctx.optional_time(row.due_at_ms)))
             .drop_order(3),
         Column::new("new due date", Width::Fixed(17), |row: &Row, ctx| {
@@ -247,8 +244,7 @@ fn students_table() -> Table<v1::MissedDate> {
     let columns = vec![
         Column::new("assignment", Width::Fixed(12), |row: &Row, _| Line::raw(row.assignment_slug.clone()))
             .drop_order(1),
-        Column::new("student", Width::Fixed(22), |row: &Row, _| Line::raw(student_label(row)))
-            .sorted_by(|a, b| student_label(a).cmp(&student_label(b))),
+        Column::text("student", Width::Fixed(22), student_label),
         Column::new("submitted", Width::Fixed(17), |row: &Row, ctx| Line::raw(ctx.optional_time(row.submitted_at_ms)))
             .drop_order(2),
         Column::new("state", Width::Fill(1), |row: &Row, ctx| {

@@ -607,9 +607,7 @@ fn columns(is_on_paper: bool, extensions: Extensions) -> Vec<Column<v1::Submissi
         Column::new("submitted", Width::Fixed(11), |row: &Row, ctx| labels::submitted(row, ctx))
             .drop_order(1)
             .sorted_by(|a, b| (a.missing, a.late, a.state).cmp(&(b.missing, b.late, b.state))),
-        Column::new("when", Width::Fixed(17), |row: &Row, ctx| Line::raw(ctx.optional_time(row.submitted_at_ms)))
-            .drop_order(2)
-            .sorted_by(|a, b| a.submitted_at_ms.cmp(&b.submitted_at_ms)),
+        Column::time("when", Width::Fixed(17), |row: &Row| row.submitted_at_ms).drop_order(2),
         Column::new("attempts", Width::Fixed(8), |row: &Row, _| Line::raw(attempts_label(row))).right().drop_order(3),
         Column::new("score", Width::Fixed(7), |row: &Row, ctx| labels::grade(row.grade.as_ref(), ctx))
             .right()

@@ -134,13 +134,10 @@ fn columns() -> Vec<Column<v1::Enrollment>> {
         Line::styled(state_label(row), if row.activated { ctx.theme.text } else { ctx.theme.warn })
     };
     vec![
-        Column::new("name", Width::Fill(2), |row: &Row, _| Line::raw(labels::name(row.person.as_ref())))
-            .min_width(20)
-            .sorted_by(|a, b| labels::name(a.person.as_ref()).cmp(&labels::name(b.person.as_ref()))),
-        Column::new("username", Width::Fill(4), |row: &Row, _| Line::raw(labels::username(row.person.as_ref())))
+        Column::text("name", Width::Fill(2), |row: &Row| labels::name(row.person.as_ref())).min_width(20),
+        Column::text("username", Width::Fill(4), |row: &Row| labels::username(row.person.as_ref()))
             .min_width(18)
-            .drop_order(1)
-            .sorted_by(|a, b| labels::username(a.person.as_ref()).cmp(&labels::username(b.person.as_ref()))),
+            .drop_order(1),
         Column::new("role", Width::Fixed(10), |row: &Row, _| Line::raw(labels::role(row.r#type())))
             .sorted_by(|a, b| a.r#type.cmp(&b.r#type)),
         Column::new("state", Width::Fixed(9), state)

@@ -213,11 +213,7 @@ fn work_columns() -> Vec<Column<StudentWork>> {
     vec![
         Column::new("title", Width::Fill(1), |work: &StudentWork, _| Line::raw(work.column.title.clone()))
             .min_width(16),
-        Column::new("due", Width::Fixed(17), |work: &StudentWork, ctx| {
-            Line::raw(ctx.optional_time(work.dates.due_at_ms))
-        })
-        .drop_order(2)
-        .sorted_by(|a, b| a.dates.due_at_ms.cmp(&b.dates.due_at_ms)),
+        Column::time("due", Width::Fixed(17), |work: &StudentWork| work.dates.due_at_ms).drop_order(2),
         Column::new("state", Width::Fixed(9), |work: &StudentWork, ctx| {
             Line::styled(work.status_with_posting(), status_style(work, ctx))
         })

@@ -117,8 +117,7 @@ impl Listing<Instructor> for TeamList {
             "No teams yet. Press {ADD} to add one, {ASSIGN_RANDOM_TEAMS} to assign students at random, or {IMPORT_TEAMS} to import them."
         );
         let columns = vec![
-            Column::new("team", Width::Fixed(16), |team: &v1::Team, _| Line::raw(team.name.clone()))
-                .sorted_by(|a, b| a.name.cmp(&b.name)),
+            Column::text("team", Width::Fixed(16), |team: &v1::Team| team.name.clone()),
             Column::new("members", Width::Fill(1), |team: &v1::Team, _| Line::raw(members(team))).min_width(30),
         ];
         let table = Table::new(columns, |team: &v1::Team| team.team_id.clone(), empty);

@@ -73,9 +73,7 @@ fn bar(topic: &TopicStanding, ctx: &RenderContext) -> Line<'static> {
 
 fn columns() -> Vec<Column<TopicStanding>> {
     vec![
-        Column::new("topic", Width::Fill(1), |row: &TopicStanding, _| Line::raw(row.topic.clone()))
-            .min_width(12)
-            .sorted_by(|a, b| a.topic.cmp(&b.topic)),
+        Column::text("topic", Width::Fill(1), |row: &TopicStanding| row.topic.clone()).min_width(12),
         Column::new("mean", Width::Fixed(5), |row: &TopicStanding, ctx| match row.percent {
             Some(percent) => Line::raw(format!("{percent}%")),
             None => Line::styled(ctx.glyphs.dash, ctx.theme.dim),

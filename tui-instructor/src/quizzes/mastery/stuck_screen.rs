@@ -103,9 +103,7 @@ fn columns() -> Vec<Column<StuckStudent>> {
     type Row = StuckStudent;
     let name = |it: &Row| labels::name(Some(&it.person));
     vec![
-        Column::new("student", Width::Fill(1), move |it: &Row, _| Line::raw(name(it)))
-            .min_width(18)
-            .sorted_by(move |a, b| name(a).cmp(&name(b))),
+        Column::text("student", Width::Fill(1), name).min_width(18),
         Column::new("tutor", Width::Fixed(5), |it: &Row, _| Line::raw(if it.has_asked { "asked" } else { "" }))
             .shown_if(|students| students.iter().any(|it| it.has_asked)),
         Column::new("mastery", Width::Fixed(8), |it: &Row, ctx| match it.mastery.percent {

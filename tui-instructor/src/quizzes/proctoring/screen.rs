@@ -209,9 +209,7 @@ fn time_columns() -> Vec<Column<v1::Examinee>> {
     type Row = v1::Examinee;
     let name = |it: &Row| labels::name(it.student.as_ref());
     vec![
-        Column::new("student", Width::Fill(2), move |it: &Row, _| Line::raw(name(it)))
-            .min_width(18)
-            .sorted_by(move |a, b| name(a).cmp(&name(b))),
+        Column::text("student", Width::Fill(2), name).min_width(18),
         Column::new("section", Width::Fill(1), |it: &Row, _| Line::raw(it.sections.join(", "))).drop_order(2),
         Column::new("state", Width::Fixed(12), |it: &Row, ctx| {
             let style = match it.state() {

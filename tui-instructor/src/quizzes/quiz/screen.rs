@@ -345,8 +345,7 @@ fn attempts_table() -> Table<v1::QuizAttempt> {
     };
     let name = |row: &v1::QuizAttempt| row.student.clone().unwrap_or_default();
     let columns = vec![
-        Column::new("student", Width::Fixed(10), move |row: &v1::QuizAttempt, _| Line::raw(name(row).username))
-            .sorted_by(move |a, b| name(a).username.cmp(&name(b).username)),
+        Column::text("student", Width::Fixed(10), move |row: &v1::QuizAttempt| name(row).username),
         Column::new("name", Width::Fill(1), move |row: &v1::QuizAttempt, _| Line::raw(name(row).name.clone()))
             .drop_order(3),
         Column::new("attempt", Width::Fixed(7), |row: &v1::QuizAttempt, _| Line::raw(row.attempt.to_string()))

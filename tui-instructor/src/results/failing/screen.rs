@@ -133,9 +133,7 @@ impl Listing<Instructor> for List {
 fn columns() -> Vec<Column<FailingStudent>> {
     type Row = FailingStudent;
     vec![
-        Column::new("student", Width::Fill(1), |it: &Row, _| Line::raw(labels::name(it.person.as_ref())))
-            .min_width(18)
-            .sorted_by(|a, b| labels::name(a.person.as_ref()).cmp(&labels::name(b.person.as_ref()))),
+        Column::text("student", Width::Fill(1), |it: &Row| labels::name(it.person.as_ref())).min_width(18),
         Column::new("attempt", Width::Fixed(7), |it: &Row, _| Line::raw(it.attempt.to_string())).right(),
         Column::new("test score", Width::Fixed(10), |it: &Row, _| Line::raw(text::points(it.score)))
             .right()

@@ -66,18 +66,12 @@ impl<P: SharedScreens> Listing<P> for Tokens {
 
 fn columns() -> Vec<Column<v1::Token>> {
     vec![
-        Column::new("name", Width::Fill(1), |token: &v1::Token, _| Line::raw(token.name.clone()))
-            .min_width(20)
-            .sorted_by(|a, b| a.name.cmp(&b.name)),
+        Column::text("name", Width::Fill(1), |token: &v1::Token| token.name.clone()).min_width(20),
         Column::new("", Width::Fixed(12), |token: &v1::Token, ctx| {
             Line::styled(if token.current { "this app" } else { "" }, ctx.theme.info)
         })
         .drop_order(1),
-        Column::new("last used", Width::Fixed(18), |token: &v1::Token, ctx| {
-            Line::raw(ctx.optional_time(token.last_used_at_ms))
-        })
-        .drop_order(2)
-        .sorted_by(|a, b| a.last_used_at_ms.cmp(&b.last_used_at_ms)),
+        Column::time("last used", Width::Fixed(18), |token: &v1::Token| token.last_used_at_ms).drop_order(2),
         Column::new("expires", Width::Fixed(18), |token: &v1::Token, ctx| {
             Line::styled(ctx.time(token.expires_at_ms), ctx.theme.dim)
         })

@@ -105,16 +105,12 @@ impl<P: SharedScreens> Listing<P> for Announcements {
 fn columns() -> Vec<Column<v1::Announcement>> {
     vec![
         Column::new("", Width::Fixed(1), |it: &v1::Announcement, ctx| labels::unread_marker(it.unread, ctx)),
-        Column::new("announcement", Width::Fill(3), |it: &v1::Announcement, _| Line::raw(it.title.clone()))
-            .min_width(26)
-            .sorted_by(|a, b| a.title.cmp(&b.title)),
+        Column::text("announcement", Width::Fill(3), |it: &v1::Announcement| it.title.clone()).min_width(26),
         Column::new("by", Width::Fixed(18), |it: &v1::Announcement, _| {
             Line::raw(it.author.as_ref().map_or_default(|author| author.name.clone()))
         })
         .drop_order(2),
-        Column::new("when", Width::Fixed(18), |it: &v1::Announcement, ctx| Line::raw(ctx.time(it.created_at_ms)))
-            .drop_order(1)
-            .sorted_by(|a, b| a.created_at_ms.cmp(&b.created_at_ms)),
+        Column::time("when", Width::Fixed(18), |it: &v1::Announcement| Some(it.created_at_ms)).drop_order(1),
     ]
 }
 

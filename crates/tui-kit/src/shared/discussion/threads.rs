@@ -158,11 +158,7 @@ fn columns() -> Vec<Column<v1::Thread>> {
         })
         .drop_order(4),
         Column::new("for", Width::Fixed(7), |thread: &v1::Thread, _| Line::raw(audience(thread))).drop_order(5),
-        Column::new("last post", Width::Fixed(18), |thread: &v1::Thread, ctx| {
-            Line::raw(ctx.time(thread.updated_at_ms))
-        })
-        .drop_order(3)
-        .sorted_by(|a, b| a.updated_at_ms.cmp(&b.updated_at_ms)),
+        Column::time("last post", Width::Fixed(18), |thread: &v1::Thread| Some(thread.updated_at_ms)).drop_order(3),
     ]
 }
 

@@ -172,9 +172,7 @@ fn table() -> Table<Row> {
     };
     let columns = vec![
         Column::new("", Width::Fixed(1), mark),
-        Column::new("title", Width::Fill(3), |row: &Row, _| Line::raw(row.entry.title()))
-            .min_width(24)
-            .sorted_by(|a, b| a.entry.title().cmp(&b.entry.title())),
+        Column::text("title", Width::Fill(3), |row: &Row| row.entry.title()).min_width(24),
         Column::new("module", Width::Fill(2), |row: &Row, ctx| Line::styled(row.module.clone(), ctx.theme.dim))
             .drop_order(2),
         Column::new("kind", Width::Fixed(8), |row: &Row, _| Line::raw(row.entry.material().map_or("folder", kind)))

@@ -52,6 +52,20 @@ pub struct Column<R> {
     has_content: Cell<bool>,
 }
 
+impl<R: 'static> Column<R> {
+    /// Creates a column that shows a text of each row, and is [sorted by](Self::sorted_by) that text.
+    pub fn text(title: &'static str, width: Width, text_of: impl Fn(&R) -> String + Copy + 'static) -> Self {
+        Self::new(title, width, move |row, _| Line::raw(text_of(row)))
+            .sorted_by(move |a, b| text_of(a).cmp(&text_of(b)))
+    }
+
+    /// Creates a column that shows a time of each row, or a dash, and is [sorted by](Self::sorted_by) that time.
+    pub fn time(title: &'static str, width: Width, at_ms: impl Fn(&R) -> Option<i64> + Copy + 'static) -> Self {
+        Self::new(title, width, move |row, ctx| Line::raw(ctx.optional_time(at_ms(row))))
+            .sorted_by(move |a, b| at_ms(a).cmp(&at_ms(b)))
+    }
+}
+
 impl<R> Column<R> {
     /// Creates a column. By default, the column is never dropped. Control characters are removed from its cells before
     /// drawing.
