@@ -1,7 +1,5 @@
 //! The `extend` subcommands (alias `override`), which manage extensions for a student or section.
 
-use std::time::Duration;
-
 use futures_util::future::try_join;
 use jiff::tz::TimeZone;
 use lectern_client::{Code, Reason};
@@ -233,6 +231,8 @@ fn in_words(settings: &v1::OverrideSettings) -> String {
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use super::*;
 
     /// `none` removes a date, and `assignment` restores the assignment's own date.
