@@ -7,7 +7,6 @@ use lectern_proto::v1::SubmissionType;
 
 use crate::access::prelude::*;
 use crate::records::{assignment_counts, audience, dates};
-use crate::store::paging;
 
 /// The maximum number of assignments per course that lists and totals include.
 pub(crate) const MAX_ASSIGNMENTS: usize = 1_000;

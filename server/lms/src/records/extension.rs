@@ -9,7 +9,6 @@ use lectern_proto::v1::{OverriddenDate, OverrideSettings};
 use crate::access::prelude::*;
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::{absence, audience, dates, team_dates};
-use crate::store::paging;
 
 /// Returns the extension that applies to a student. The result combines the student's own extension, the extensions of
 /// the student's sections and teammates, and the student's course-wide extra time for quizzes.

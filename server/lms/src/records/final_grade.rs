@@ -5,7 +5,6 @@ use lectern_proto::internal::v1::FinalGradeRecord;
 use lectern_proto::v1::{CourseState, GradingLevel};
 
 use crate::access::prelude::*;
-use crate::store::paging;
 
 /// Returns the final grade that the staff set for a student, if any.
 pub(crate) fn read(store: &dyn Store, course_id: &CourseId, user_id: &UserId) -> StoreResult<Option<FinalGradeRecord>> {

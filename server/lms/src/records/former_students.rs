@@ -7,7 +7,6 @@ use lectern_proto::internal::v1::{AssignmentCountsRecord, MaterialRecord};
 
 use crate::access::prelude::*;
 use crate::records::gradebook_rows::Row;
-use crate::store::paging;
 
 /// The course members whose work isn't counted: removed students, inactive students and staff. Staff are included
 /// because they may have been students in the course earlier.

@@ -7,7 +7,6 @@ use lectern_proto::internal::v1::{AssignmentRecord, EnrollmentRecord};
 use crate::access::prelude::*;
 use crate::records::gradebook_rows::Row;
 use crate::records::{absence, assignment, audience, dates, extension, grade, submission, team};
-use crate::store::paging;
 
 /// Returns true if the student's team made its latest submission while the student was out of the course.
 pub(crate) fn team_submitted_without(

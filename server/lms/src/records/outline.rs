@@ -8,7 +8,6 @@ use lectern_proto::v1::{AssignmentGroup, GradingPolicy};
 
 use crate::records::assignment::{self, MAX_ASSIGNMENTS};
 use crate::records::{admission, group, policy};
-use crate::store::paging;
 use crate::store::prelude::*;
 
 /// The records behind an [`Outline`].

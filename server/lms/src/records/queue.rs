@@ -8,7 +8,7 @@ use prost::Message;
 use crate::access::prelude::*;
 use crate::records::{anonymous, assignment, submission, team};
 use crate::store::hex::to_hex;
-use crate::store::paging::{self, PAGE_BYTES, PageRequest};
+use crate::store::paging::PAGE_BYTES;
 
 /// Returns a page of an assignment's grading queue, and the next page token.
 pub(crate) fn of_assignment(

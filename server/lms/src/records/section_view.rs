@@ -6,7 +6,6 @@ use lectern_proto::internal::v1::{AssignmentCountsRecord, AssignmentRecord, Mate
 
 use crate::access::prelude::*;
 use crate::records::gradebook_rows::Row;
-use crate::store::paging;
 
 /// The students that a section-limited TA can see, with counts of their work.
 pub(crate) struct SectionView {

@@ -16,7 +16,6 @@ use crate::records::{
     anonymous, assigned_grader, attempt_lock, audience, dates, earn_back, grade, lateness, line_comments, marking,
     team, upload,
 };
-use crate::store::paging;
 
 /// Returns a student's latest attempt.
 pub fn latest(

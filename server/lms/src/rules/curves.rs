@@ -12,7 +12,6 @@ use crate::records::assignment::points_possible;
 use crate::records::checks::checker;
 use crate::records::quizzes::quiz;
 use crate::records::{curves, grade};
-use crate::store::paging;
 
 pub(crate) fn put(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, record: &CurvesRecord) {
     let key = (assignment.course_id(), assignment.id());

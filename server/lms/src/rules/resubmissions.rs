@@ -18,7 +18,6 @@ use crate::records::gradebook_rows::Row;
 use crate::records::{allowances, curves, grade, submission};
 use crate::rules::settle::{self, Cause};
 use crate::rules::waiver;
-use crate::store::paging;
 
 /// How a resubmission arrived.
 #[derive(Clone, Copy)]

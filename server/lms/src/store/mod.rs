@@ -22,9 +22,10 @@ mod typed_ids;
 pub mod validate;
 
 /// The typed ids, and the traits that read them from records. Inside this crate, it also has what nearly every module
-/// needs to read tables, to validate input and to refuse.
+/// needs to read tables and pages, to validate input and to refuse.
 pub mod prelude {
     pub use super::accessors::*;
+    pub(crate) use super::paging::{self, PageRequest};
     pub(crate) use super::phrases::because;
     pub(crate) use super::refusal::{Result, refuse};
     pub(crate) use super::tables::{self, Table};

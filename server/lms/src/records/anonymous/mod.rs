@@ -25,7 +25,6 @@ use crate::records::assignment_settings::accepts_type;
 use crate::records::checks::checker;
 use crate::records::{assignment_counts, lateness, receipt_key, submission, team};
 use crate::store::lookup::ANONYMOUS_PREFIX as PREFIX;
-use crate::store::paging::{self, PageRequest};
 
 /// The number of attempts to process per batch when assigning anonymous numbers.
 pub(crate) const BATCH: usize = 200;

@@ -14,7 +14,6 @@ use lectern_proto::v1::{self, TicketState};
 use prost::Message as _;
 
 use crate::store::memo::{self, Memo};
-use crate::store::paging;
 use crate::store::prelude::*;
 
 pub(crate) const HOUR_MS: i64 = 60 * 60 * 1000;

@@ -8,7 +8,6 @@ use lectern_proto::v1::ItemPool;
 
 use crate::access::prelude::*;
 use crate::records::quizzes::{attempt, bank, quiz};
-use crate::store::paging;
 
 /// The questions that a course's quizzes may still ask, or are asking in attempts in progress. Includes unpublished
 /// quizzes.

@@ -10,7 +10,6 @@ use crate::records::help_queue::answers::has_current_tests;
 use crate::records::{anonymous, assignment, submission};
 use crate::requests::messages::help_queue::answers;
 use crate::store::decode;
-use crate::store::paging::{self, PageRequest};
 
 /// The failure message shown for a failed check when the runner gave no reason.
 const TIMEOUT_REASON: &str = "the runner did not report in time";

@@ -16,7 +16,6 @@ use crate::requests::coursework::uploads;
 use crate::rules::checks::leases::MAX_CHECK_SECONDS;
 use crate::rules::checks::{approval, bundle, rerun, storage, totals, trials, walk};
 use crate::rules::{audit, help_queue, stored_files, unknown_fields};
-use crate::store::paging;
 use crate::store::phrases::audit_messages;
 use crate::store::refusal::check_revision;
 

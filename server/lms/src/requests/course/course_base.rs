@@ -8,7 +8,6 @@ use lectern_proto::v1;
 
 use crate::access::prelude::*;
 use crate::store::decode;
-use crate::store::paging::{self, PageRequest};
 
 /// The maximum number of entries that one request can write or remove.
 const MAX_BATCH: usize = 500;

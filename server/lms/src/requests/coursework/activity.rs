@@ -8,7 +8,6 @@ use prost::Message as _;
 
 use crate::access::prelude::*;
 use crate::records::{anonymous, assignment, checks, earn_back, effective_attempt};
-use crate::store::paging;
 
 const MAX_TESTS: usize = 20;
 /// The maximum total size of the test reports that one query reads. Reports can be large, since they include test

@@ -10,7 +10,6 @@ use crate::records::quizzes::quiz;
 use crate::records::{anonymous, assignment, queue, submission, team};
 use crate::requests::grading::rubrics;
 use crate::rules::{anonymity, audit, earlier_attempts, late_cost, what_counts};
-use crate::store::paging::{self, PageRequest};
 
 /// Returns a single attempt. Students can get their own attempts, and staff can get any student's.
 pub fn get_submission(view: &View<'_>, request: &v1::GetSubmissionRequest) -> Result<v1::GetSubmissionResponse> {

@@ -7,7 +7,6 @@ use crate::access::prelude::*;
 use crate::records::{account, anonymous};
 use crate::rules::audit;
 use crate::store::keys::NO_ID;
-use crate::store::paging::{self, PageRequest};
 use crate::store::{decode, ids};
 
 /// The largest assumed gap between an entry's timestamp and the time encoded in the entry's id. The id is generated

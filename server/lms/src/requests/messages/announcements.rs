@@ -14,7 +14,6 @@ use crate::requests::messages::corrections;
 use crate::rules::{audit, usage};
 use crate::store::decode;
 use crate::store::ids::is_id;
-use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{Value, audit_messages};
 use crate::store::refusal::check_revision;
 

@@ -13,10 +13,10 @@ use lectern_proto::v1::{ImportAction, User, UserState};
 
 use crate::records::account;
 use crate::requests::people::sis::{self, Column, Row, Sheet};
+use crate::store::phrases;
 use crate::store::phrases::{Value, names, rows};
 use crate::store::prelude::*;
 use crate::store::refusal::{Failure, bad_row};
-use crate::store::{paging, phrases};
 
 /// The file name shown in messages.
 pub(crate) const FILE: &str = "users.csv";

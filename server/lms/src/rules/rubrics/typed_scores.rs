@@ -10,7 +10,6 @@ use crate::records::{anonymous, grade};
 use crate::rules::grading::Report;
 use crate::rules::rubrics::rescoring;
 use crate::rules::settle::{self, Cause};
-use crate::store::paging;
 
 /// A typed grade, and its score out of the new points.
 pub(crate) struct Scaled {

@@ -9,7 +9,6 @@ use lectern_proto::v1::{ItemContent, ItemKind};
 use crate::access::prelude::*;
 use crate::records::quizzes::bank;
 use crate::records::quizzes::reserved_items::ReservedItems;
-use crate::store::paging;
 
 /// The answers that the tutor must not reveal at the moment.
 #[derive(Debug, Default)]

@@ -18,7 +18,6 @@ use crate::requests::people::enrollments;
 use crate::rules::audit::Entry;
 use crate::rules::unknown_fields;
 use crate::store::lookup::{self, CLUSTER_KEY};
-use crate::store::paging::{self, PageRequest};
 use crate::store::phrases;
 use crate::store::phrases::{Value, audit_messages, names};
 use crate::store::refusal::Failure;

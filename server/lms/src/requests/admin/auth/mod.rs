@@ -26,7 +26,6 @@ use crate::requests::people::enrollments;
 use crate::rules::audit::Entry;
 use crate::rules::schedule;
 use crate::store::hex::{from_hex, to_hex};
-use crate::store::paging::{self, PageRequest};
 use crate::store::tables::Key;
 
 /// The length of a token id or a code hash.

@@ -11,7 +11,6 @@ use crate::records::{account, link};
 use crate::requests::admin::{accounts, identities};
 use crate::rules::audit::Entry;
 use crate::store::hex::to_hex;
-use crate::store::paging::{self, PageRequest};
 
 /// The number of accounts that one command reads. All nodes must use the same number, because it affects the result of
 /// applying a Raft log entry.

@@ -16,7 +16,7 @@ use crate::access::prelude::*;
 use crate::records::team;
 use crate::store::hex::{from_hex, to_hex};
 use crate::store::keys::{ID_BYTES, NO_ID, Parts as _};
-use crate::store::paging::{self, PAGE_BYTES};
+use crate::store::paging::PAGE_BYTES;
 
 /// The maximum number of rows scanned for one page.
 const SCANNED_ROWS: usize = 20_000;

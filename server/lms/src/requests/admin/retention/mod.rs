@@ -8,7 +8,6 @@ use crate::records::gradebook_rows::Row;
 use crate::records::{account, retention, submission};
 use crate::rules::audit::Entry;
 use crate::rules::{disk_purge, retention as watching, usage};
-use crate::store::paging;
 use crate::store::phrases::audit_messages;
 
 /// The maximum number of threads per course that a deletion preview counts.

@@ -9,7 +9,6 @@ use lectern_proto::v1::{self, EventKind};
 use crate::access::prelude::*;
 use crate::records::{dates, term};
 use crate::rules::audit;
-use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{Value, audit_messages};
 
 /// Creates a term. Only administrators can call this.

@@ -11,7 +11,6 @@ use crate::records::dates::{self, EffectiveDates};
 use crate::records::{assignment, audience, submission};
 use crate::requests::course::materials::paginate;
 use crate::store::keys::Parts as _;
-use crate::store::paging::{self, PageRequest};
 
 /// The maximum number of courses in a user's calendar. The most recent courses are used.
 const MAX_COURSES: usize = 100;

@@ -25,7 +25,6 @@ use crate::rules::deletion::{self, Scope};
 use crate::rules::quizzes::closing;
 use crate::rules::{deadline_sweep, formulas, grade_review, missing, preview, purge, retention, settle, usage};
 use crate::store::decode;
-use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{Value, audit_messages, names};
 use crate::store::refusal::check_revision;
 

@@ -23,7 +23,6 @@ use crate::rules::{purge, schedule, stored_files};
 use crate::store::hex::to_hex;
 use crate::store::ids;
 use crate::store::keys::Parts as _;
-use crate::store::paging::PageRequest;
 use crate::store::refusal::{Failure, check_revision};
 use crate::store::tables::{Keyed, Prefix};
 

@@ -6,7 +6,6 @@ use crate::access::prelude::*;
 use crate::records::former_students::is_former;
 use crate::requests::course::materials::{open, open_released};
 use crate::store::keys::time_value;
-use crate::store::paging::{self, PageRequest};
 
 /// Records the first time that a student opens a material. Does nothing if the caller is not a student.
 pub(crate) fn mark_opened(tx: &mut Tx<'_, '_>, request: &v1::MarkOpenedRequest) -> Result<v1::MarkOpenedResponse> {

@@ -20,7 +20,6 @@ use crate::records::{assignment, document, file};
 use crate::requests::messages::announcements;
 use crate::store::keys::Parts as _;
 use crate::store::memo::{self, Memo};
-use crate::store::paging;
 
 /// For how long a picture that a student could see stays visible to them without a new look at the clock.
 const REUSE_MS: i64 = 10_000;

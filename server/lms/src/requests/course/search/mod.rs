@@ -21,10 +21,10 @@ use crate::access::prelude::*;
 use crate::records::{assignment, extension};
 use crate::requests::course::materials;
 use crate::requests::messages::{announcements, threads};
+use crate::store::decode;
 use crate::store::hex::to_hex;
 use crate::store::ids::is_id;
 use crate::store::refusal::Failure;
-use crate::store::{decode, paging};
 
 /// The maximum number of a user's courses to search. The latest courses are used.
 const MAX_COURSES: usize = 200;

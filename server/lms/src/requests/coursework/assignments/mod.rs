@@ -37,7 +37,6 @@ use crate::rules::{
     self, anonymity, audit, checks, curves, deadline_sweep, formulas, missing, resubmissions, schedule, settle,
     starter_versions, stored_files, unknown_fields,
 };
-use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{Value, audit_messages};
 use crate::store::refusal::check_revision;
 

@@ -21,7 +21,6 @@ use crate::rules::checks::scores;
 use crate::rules::grading::{self, NewGrade};
 use crate::rules::settle::Cause;
 use crate::rules::{audit, counts, settle, waiver};
-use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::audit_messages;
 
 pub(crate) use codes::{check_in, close_room_code, open_room_code};

@@ -14,7 +14,6 @@ use crate::access::prelude::*;
 use crate::records::{assignment, team};
 use crate::rules::quizzes::exams;
 use crate::rules::{team_work, usage};
-use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::names;
 
 /// Saves a revision of the caller's draft.

@@ -9,7 +9,6 @@ use crate::records::allowances::{self, Book};
 use crate::records::late_settings::{self, MAX_UNITS};
 use crate::records::policy;
 use crate::rules::{audit, settle};
-use crate::store::paging::{self, PageRequest};
 
 /// Lists the allowances of the students whom the caller can see.
 pub fn list_allowances(view: &View<'_>, request: &v1::ListAllowancesRequest) -> Result<v1::ListAllowancesResponse> {

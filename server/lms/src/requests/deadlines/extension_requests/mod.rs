@@ -18,7 +18,6 @@ use crate::records::{
 };
 use crate::requests::deadlines::postponing;
 use crate::rules::{audit, settle};
-use crate::store::paging::{self, PageRequest};
 use crate::store::tables::Key;
 
 /// The maximum size of a student's reason or an instructor's answer.

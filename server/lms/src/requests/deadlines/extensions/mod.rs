@@ -19,7 +19,6 @@ use crate::records::quizzes::quiz;
 use crate::records::{anonymous, assignment, attempt_lock, dates, extension};
 use crate::rules::quizzes::closing;
 use crate::rules::{audit, deadline_sweep, gradebook_cells, missing, schedule, settle, timed, unknown_fields};
-use crate::store::paging::{self, PageRequest};
 use crate::store::phrases;
 use crate::store::phrases::{Value, audit_messages, names};
 use crate::store::refusal::check_revision;

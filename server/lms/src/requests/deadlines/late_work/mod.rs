@@ -10,7 +10,6 @@ use crate::requests::coursework::submissions;
 use crate::rules::new_attempt::Work;
 use crate::rules::{anonymity, audit, counts, pushes, stored_files, team_work, usage};
 use crate::store::decode;
-use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::names;
 
 /// Creates a pending late-work request for work that was sent after the assignment closed.

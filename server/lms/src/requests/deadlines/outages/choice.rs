@@ -9,7 +9,6 @@ use lectern_proto::internal::v1::{AssignmentRecord, OutageExtensionRecord, Outag
 
 use super::{Dates, MAX_HISTORY, MAX_OVERRIDES, is_still_applicable};
 use crate::records::assignment;
-use crate::store::paging;
 use crate::store::prelude::*;
 
 /// A restart or an election is shorter than this. On an idle server, an outage is dated up to a minute too early.

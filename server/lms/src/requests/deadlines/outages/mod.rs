@@ -28,7 +28,6 @@ use crate::requests::deadlines::extensions;
 use crate::rules::audit;
 use crate::store::hex::to_hex;
 use crate::store::keys::NO_ID;
-use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::audit_messages;
 use period::Period;
 

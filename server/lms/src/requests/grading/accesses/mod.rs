@@ -10,7 +10,6 @@ use lectern_proto::v1::{self, NotedAccess};
 
 use crate::access::prelude::*;
 use crate::records::{account, anonymous};
-use crate::store::paging::{self, PageRequest};
 use crate::store::{decode, ids};
 
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;

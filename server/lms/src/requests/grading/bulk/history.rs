@@ -4,7 +4,6 @@ use lectern_proto::internal::v1::BulkChangeRecord;
 use lectern_proto::v1;
 
 use crate::access::prelude::*;
-use crate::store::paging::{self, PageRequest};
 use crate::store::phrases;
 
 /// Lists a course's recent bulk changes, newest first. Requires staff.

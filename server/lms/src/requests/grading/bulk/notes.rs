@@ -13,7 +13,6 @@ use crate::records::{anonymous, curves, earn_back, former_students, grade, marki
 use crate::requests::grading::bulk::{Plan, find_assignment};
 use crate::requests::grading::regrades::GrantedRegrade;
 use crate::rules::{calculated_score, settle};
-use crate::store::paging;
 use crate::store::phrases::{self, rows};
 
 /// Lists the notes on an assignment's scores, or on one student's. Requires staff.

@@ -11,7 +11,6 @@ use crate::records::{absence, anonymous, curves, grade, missed_work, submission}
 use crate::requests::grading::bulk::curves::{like_class, new_curve, plan_scaling};
 use crate::requests::grading::bulk::{Change, NewGrade, Plan, find_assignment};
 use crate::rules::settle::{self, Cause};
-use crate::store::paging;
 use crate::store::phrases;
 use crate::store::phrases::{Value, audit_messages, names};
 

@@ -9,7 +9,6 @@ use lectern_proto::v1;
 use crate::access::prelude::*;
 use crate::records::{assignment, audience, grade};
 use crate::requests::grading::graders::shares;
-use crate::store::paging;
 
 /// Returns each grader's progress on an assignment. Only staff can read it.
 pub fn get_grading_progress(

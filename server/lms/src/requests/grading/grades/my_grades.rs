@@ -11,7 +11,6 @@ use crate::records::{dates, earn_back, effective_attempt, final_grade, grade, gr
 use crate::rules::{late_cost, what_if};
 use crate::store::hex::to_hex;
 use crate::store::keys::Parts as _;
-use crate::store::paging::{self, PageRequest};
 
 /// Returns the caller's own grades in a course, with one row per published assignment. Only posted scores are included.
 /// The totals cover all posted grades in the course, regardless of the page.

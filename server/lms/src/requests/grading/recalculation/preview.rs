@@ -27,7 +27,6 @@ use crate::rules::settle::batches::{self, Consent};
 use crate::rules::{deadline_sweep, preview};
 use crate::store::decode;
 use crate::store::hex::to_hex;
-use crate::store::paging::PageRequest;
 
 /// The number of enrolments per page. Callers can't choose it: with a very small page, the counts of changed scores
 /// would reveal whose anonymously graded score changed.

@@ -8,7 +8,6 @@ use crate::access::prelude::*;
 use crate::records::assignment::points_possible;
 use crate::records::{earn_back, grade};
 use crate::requests::messages::threads;
-use crate::store::paging::{self, PageRequest};
 
 /// The maximum number of open requests to count per course.
 const MAX_COUNTED: usize = 1_000;

@@ -9,7 +9,6 @@ use lectern_proto::v1::{self, TicketState};
 use super::count;
 use crate::access::prelude::*;
 use crate::records::help_queue::{self, HOUR_MS, Line, work};
-use crate::store::paging;
 
 const MAX_COUNTED: usize = 20_000;
 const MAX_LISTED_QUEUES: usize = 200;

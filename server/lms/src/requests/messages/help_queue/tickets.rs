@@ -10,7 +10,6 @@ use crate::access::prelude::*;
 use crate::records::help_queue::{self, Line, work};
 use crate::records::{assignment, file, team};
 use crate::rules::quizzes::exams;
-use crate::store::paging;
 
 /// The maximum number of chats with the tutor that a ticket points to.
 const MAX_CHATS: usize = 5;

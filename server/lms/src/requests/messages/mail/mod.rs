@@ -13,7 +13,6 @@ use crate::records::{account, mail};
 use crate::rules::audit;
 use crate::store::decode;
 use crate::store::keys::time_value;
-use crate::store::paging::{self, PageRequest};
 
 pub use emails::{Email, MailTask, Request, Topic, emails, reminders, tasks};
 

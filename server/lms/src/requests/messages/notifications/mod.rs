@@ -22,7 +22,6 @@ use crate::requests::grading::graders;
 use crate::requests::messages::{announcements, threads};
 use crate::store::hex::to_hex;
 use crate::store::keys::{Parts as _, time_value};
-use crate::store::paging::PageRequest;
 
 /// Notifications expire after this time (four weeks).
 pub const MAX_AGE_MS: i64 = 28 * 24 * 60 * 60 * 1000;

@@ -17,7 +17,6 @@ use crate::records::{assignment, audience};
 use crate::requests::messages::threads::check_message;
 use crate::requests::messages::threads::tutor::thread_for_tutor;
 use crate::rules::quizzes::exams;
-use crate::store::paging;
 
 /// The number of most recent messages that are searched for quotes.
 const MAX_SCANNED_MESSAGES: usize = 50;

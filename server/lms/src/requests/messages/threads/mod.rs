@@ -40,7 +40,6 @@ use crate::access::prelude::*;
 use crate::records::{assignment, help_queue};
 use crate::requests::grading::regrades;
 use crate::rules::usage;
-use crate::store::paging::{self, PageRequest};
 
 pub(crate) use counts::{counts, counts_listing};
 pub use difficulties::get_difficulties;

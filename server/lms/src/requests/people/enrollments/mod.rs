@@ -26,7 +26,6 @@ use crate::rules::audit::Entry;
 use crate::rules::quizzes::closing;
 use crate::rules::{counts, deadline_sweep, settle, unknown_fields};
 use crate::store::StoreError;
-use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{Value, audit_messages};
 
 /// Enrols a user in a course, or re-enrols a user who has left it.

@@ -13,7 +13,6 @@ use crate::records::{account, dates};
 use crate::requests::admin::auth::HASH_BYTES;
 use crate::requests::people::enrollments;
 use crate::rules::audit;
-use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::audit_messages;
 use crate::store::refusal::Refusal;
 

@@ -10,7 +10,6 @@ use crate::access::prelude::*;
 use crate::records::audience;
 use crate::requests::people::enrollments;
 use crate::rules::audit;
-use crate::store::paging;
 use crate::store::refusal::Refusal;
 
 /// Lists a course's sections: the default section first, then the others by name. A TA who is limited to some sections

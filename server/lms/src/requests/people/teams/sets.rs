@@ -13,7 +13,6 @@ use crate::requests::people::teams::open_work::OpenWork;
 use crate::requests::people::teams::unshared;
 use crate::rules::quizzes::exams;
 use crate::rules::{audit, deadline_sweep};
-use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::{Value, audit_messages, names};
 use crate::store::refusal::check_revision;
 

@@ -17,7 +17,6 @@ use crate::records::submission::resolve_user;
 use crate::records::{admission, dates, late_terms, timed};
 use crate::rules::quizzes::{attempt_record, closing, completion, reserve};
 use crate::rules::{late_cost, starter_versions};
-use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::{Refusal, check_revision};
 
 /// Starts a new attempt, or resumes the attempt in progress.

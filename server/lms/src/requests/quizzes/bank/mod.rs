@@ -12,7 +12,6 @@ use crate::records::assignment;
 use crate::records::quizzes::{bank, regrade};
 use crate::requests::quizzes::content;
 use crate::rules::{audit, unknown_fields, usage};
-use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::audit_messages;
 use crate::store::refusal::{Failure, Reason, Refusal, bad_row};
 

@@ -16,7 +16,6 @@ use crate::records::section_view::SectionView;
 use crate::records::submission::resolve_user;
 use crate::requests::quizzes::practice::rounds;
 use crate::rules::quizzes::learning::{adjust_topic_stats, percent};
-use crate::store::paging::{self, PageRequest};
 
 /// The maximum number of a course's topics to scan.
 const MAX_TOPICS_SCANNED: usize = 5_000;

@@ -16,7 +16,6 @@ use crate::records::quizzes::{attempt, quiz, results, score, time};
 use crate::records::{anonymous, audience, dates, extension, grade, submission, timed};
 use crate::rules::quizzes::{attempt_record, closing, completion};
 use crate::rules::{audit, deadline_sweep};
-use crate::store::paging::{self, PageRequest};
 use crate::store::phrases::audit_messages;
 use crate::store::refusal::Refusal;
 

@@ -6,7 +6,6 @@ use lectern_proto::internal::v1::{CourseRecord, ItemRecord, QuizRecord};
 use lectern_proto::v1::{QuizEntry, RegradeRule};
 
 use crate::records::quizzes::{bank, quiz, regrade};
-use crate::store::paging;
 use crate::store::prelude::*;
 
 /// Returns the questions on a topic that a quiz can ask, has asked or has regraded. For a new key, returns only those

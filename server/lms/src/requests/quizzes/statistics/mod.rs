@@ -25,7 +25,6 @@ use crate::access::prelude::*;
 use crate::records::assignment;
 use crate::records::former_students::is_former;
 use crate::records::quizzes::{attempt, bank, quiz, score, written};
-use crate::store::paging;
 
 /// The fixed-point value of 1: a perfect correlation, or a score of 100%.
 const ONE: i128 = 10_000;

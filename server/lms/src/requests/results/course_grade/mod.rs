@@ -12,7 +12,6 @@ use crate::records::course_totals::Ledger;
 use crate::records::quizzes::attempt;
 use crate::records::{anonymous, assignment, audience, dates, final_grade, forecast, posted_grade, submission};
 use crate::rules::late_cost;
-use crate::store::paging::{self, PageRequest};
 
 /// Explains how a student's course grade is calculated. Students can only ask about their own grade, and their
 /// explanation uses only posted scores.

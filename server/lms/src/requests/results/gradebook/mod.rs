@@ -46,7 +46,6 @@ use crate::records::{
     submission, timed,
 };
 use crate::store::hex::from_hex;
-use crate::store::paging::{self, PageRequest};
 
 pub use student::get_student;
 

@@ -10,9 +10,9 @@ use crate::access::prelude::*;
 use crate::records::{assignment, group, late_settings};
 use crate::rules::quizzes::closing;
 use crate::rules::{audit, formulas, settle, unknown_fields};
+use crate::store::phrases;
 use crate::store::phrases::audit_messages;
 use crate::store::refusal::check_revision;
-use crate::store::{paging, phrases};
 
 /// A weight of 100 %, in hundredths of a percent.
 const FULL_WEIGHT: u32 = 10_000;

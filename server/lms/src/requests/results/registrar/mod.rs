@@ -8,7 +8,6 @@ use crate::access::prelude::*;
 use crate::records::recalculation;
 use crate::requests::results::gradebook::{Gradebook, final_cells, section_names, text_cell, to_csv};
 use crate::store::hex::from_hex;
-use crate::store::paging::PageRequest;
 
 /// The maximum number of usernames listed in an error.
 const MAX_LISTED_STUDENTS: usize = 10;

@@ -18,7 +18,6 @@ use crate::records::assignment::points_possible;
 use crate::records::{anonymous, curves, grade};
 use crate::rules;
 use crate::rules::settle::{self, Cause};
-use crate::store::paging;
 
 /// Plans to give the plan's only assignment these curves, and each of its grades the score that follows.
 fn replace(view: &View<'_>, plan: &mut Plan, record: CurvesRecord) -> Result<()> {
