@@ -27,11 +27,8 @@ fn assert_retry_restores_texts(class: &mut Class, who: &str, body: Body, texts: 
     assert!(record.outcome.len() < MAX_RECORD_BYTES, "the stored outcome is too large: {} bytes", record.outcome.len());
     assert_eq!(class.world.run_with_key(who, "k", body), first);
     // Delete the record so that the next call can reuse the key.
-    class.world.store.commit(vec![Change {
-        table: Table::Idempotency,
-        key: tables::Idempotency.key(key),
-        value: None,
-    }]);
+    let deletion = Change { table: Table::Idempotency, key: tables::Idempotency.key(key), value: None };
+    class.world.store.commit(vec![deletion]);
 }
 
 fn submit(text: &str, comment: &str) -> Body {
