@@ -133,12 +133,12 @@ fn is_blank(line: &Line<'_>) -> bool {
 mod tests {
     use super::*;
     use crate::testkit::render;
-    use crate::theme::ThemeName;
     use crate::widgets::preview::Preview;
+    use crate::widgets::testing::dark;
 
     #[test]
     fn equal_pages_show_their_numbers() {
-        let mut ctx = RenderContext::new(ThemeName::Dark, false);
+        let mut ctx = dark();
         let lines = vec![Line::raw("same"); 9];
         for expected in ["", "page 2", "page 3", "page 4", "page 4"] {
             ctx.overflow.start_frame();
@@ -159,8 +159,7 @@ mod tests {
 
     #[test]
     fn marker_avoids_a_full_row() {
-        let ctx = RenderContext::new(ThemeName::Dark, false);
-        let shown = render(6, 2, &ctx, |area, canvas| canvas.lines(area, ["ab", "abcdef", "end"].map(Line::raw)));
+        let shown = render(6, 2, &dark(), |area, canvas| canvas.lines(area, ["ab", "abcdef", "end"].map(Line::raw)));
 
         assert!(shown.starts_with("ab   ▼\nabcdef"), "{shown}");
     }

@@ -59,13 +59,11 @@ pub fn failure_message(failure: &Failure) -> String {
 mod tests {
     use super::*;
     use crate::remote::RequestId;
-    use crate::render_context::RenderContext;
     use crate::testkit::render;
-    use crate::theme::ThemeName;
+    use crate::widgets::testing::mono;
 
     fn render_state(remote: &Remote<u8>) -> String {
-        let ctx = RenderContext::new(ThemeName::Mono, false);
-        render(60, 4, &ctx, |area, canvas| {
+        render(60, 4, &mono(), |area, canvas| {
             if let Some(left) = draw_load_state(remote, "the courses", area, canvas) {
                 canvas.line(left, format!("value, {} rows", left.height));
             }

@@ -390,14 +390,13 @@ pub(super) fn centred(area: Rect, width: u16, height: u16) -> Rect {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::theme::ThemeName;
+    use crate::widgets::testing::mono;
 
     #[test]
     fn breadcrumbs_omit_repeated_prefix() {
-        let ctx = RenderContext::new(ThemeName::Mono, false);
         let render = |titles: &[&str]| {
             let titles: Vec<String> = titles.iter().map(|title| (*title).to_owned()).collect();
-            breadcrumbs(&titles, &ctx).to_string()
+            breadcrumbs(&titles, &mono()).to_string()
         };
         assert_eq!(render(&["home", "cs101", "cs101/hw2", "draft"]), "home / cs101 / hw2 / draft");
         assert_eq!(render(&["home", "cs101", "grade of cs101/hw2"]), "home / cs101 / grade of hw2");

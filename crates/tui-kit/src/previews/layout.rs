@@ -67,11 +67,10 @@ pub(super) fn split(area: Rect, shape: ListShape, ctx: &RenderContext) -> Option
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::theme::ThemeName;
+    use crate::widgets::testing::dark;
 
     fn preview_area(width: u16, height: u16, shape: ListShape) -> Option<Rect> {
-        let ctx = RenderContext::new(ThemeName::Dark, false);
-        split(Rect::new(0, 0, width, height), shape, &ctx).map(|(_, preview)| preview)
+        split(Rect::new(0, 0, width, height), shape, &dark()).map(|(_, preview)| preview)
     }
 
     #[test]

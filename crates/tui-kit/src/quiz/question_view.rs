@@ -215,7 +215,7 @@ pub fn instruction_for(question: &v1::Question) -> &'static str {
 mod tests {
     use super::*;
     use crate::testkit::render;
-    use crate::theme::ThemeName;
+    use crate::widgets::testing::{dark, mono};
 
     fn unanswered<'a>(question: &'a v1::Question, instruction: &str) -> QuestionView<'a> {
         QuestionView {
@@ -231,8 +231,7 @@ mod tests {
     }
 
     fn render_question(view: &QuestionView<'_>, width: u16, height: u16) -> String {
-        let ctx = RenderContext::new(ThemeName::Mono, false);
-        render(width, height, &ctx, |area, canvas| view.view(&QuestionScroll::default(), area, canvas))
+        render(width, height, &mono(), |area, canvas| view.view(&QuestionScroll::default(), area, canvas))
     }
 
     #[test]
@@ -257,7 +256,7 @@ mod tests {
             result: Some(v1::QuestionResult { feedback: "`+` adds.".into(), ..Default::default() }),
             ..Default::default()
         };
-        let lines = QuestionView::in_quiz(&question, 1).preview(60, &RenderContext::new(ThemeName::Dark, false));
+        let lines = QuestionView::in_quiz(&question, 1).preview(60, &dark());
 
         let shown: String = lines.iter().map(ToString::to_string).collect();
         assert!(shown.contains("What is 1 + 1?") && shown.contains("+ adds.") && !shown.contains('`'), "{shown}");

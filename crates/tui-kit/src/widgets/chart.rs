@@ -211,10 +211,7 @@ mod tests {
     use crate::render_context::RenderContext;
     use crate::testkit::{draw, render};
     use crate::theme::ThemeName;
-
-    fn dark() -> RenderContext {
-        RenderContext::new(ThemeName::Dark, false)
-    }
+    use crate::widgets::testing::dark;
 
     fn plain() -> RenderContext {
         RenderContext::new(ThemeName::Mono, true)

@@ -465,11 +465,10 @@ mod tests {
     use crate::render_context::RenderContext;
     use crate::testkit::render;
     use crate::theme::ThemeName;
-    use crate::widgets::testing::{mouse, press};
+    use crate::widgets::testing::{dark, mouse, press};
 
     fn render_editor(editor: &Editor, width: u16, height: u16) -> String {
-        let ctx = RenderContext::new(ThemeName::Dark, false);
-        render(width, height, &ctx, |area, canvas| editor.view(area, canvas, true))
+        render(width, height, &dark(), |area, canvas| editor.view(area, canvas, true))
     }
 
     #[test]
@@ -591,10 +590,9 @@ mod tests {
     #[test]
     fn only_one_cell_is_redrawn_when_a_character_is_appended() {
         let mut editor = Editor::new("one\ntwo");
-        let ctx = RenderContext::new(ThemeName::Dark, false);
         let frame = |editor: &Editor| {
             let mut buf = ratatui::buffer::Buffer::empty(Rect::new(0, 0, 80, 24));
-            editor.view(buf.area, &mut Canvas::new(&mut buf, &ctx), true);
+            editor.view(buf.area, &mut Canvas::new(&mut buf, &dark()), true);
             buf
         };
         let before = frame(&editor);

@@ -155,16 +155,14 @@ pub fn rate(per_second: u64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::render_context::RenderContext;
     use crate::testkit::{buffer_text, draw};
-    use crate::theme::ThemeName;
+    use crate::widgets::testing::dark;
 
     fn drawn(values: &[u64], unit: Unit, (width, height): (u16, u16)) -> String {
         let mut series = Series::default();
         (0..).zip(values).for_each(|(at, value)| series.record(at * BUCKET_MS, *value));
         let graph = Graph { title: "writes", series: &series, unit, min_scale: 10 };
-        let ctx = RenderContext::new(ThemeName::Dark, false);
-        buffer_text(&draw(width, height, &ctx, |area, canvas| graph.view(area, canvas)).0)
+        buffer_text(&draw(width, height, &dark(), |area, canvas| graph.view(area, canvas)).0)
     }
 
     #[test]

@@ -202,7 +202,7 @@ fn tail(text: &str, width: usize) -> &str {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::widgets::testing::press;
+    use crate::widgets::testing::{dark, press};
 
     #[test]
     fn editing_works_on_graphemes_and_words() {
@@ -233,8 +233,7 @@ mod tests {
     fn secret_input_is_masked() {
         let mut line = LineInput::secret();
         line.paste("pass");
-        let ctx = crate::render_context::RenderContext::new(crate::theme::ThemeName::Dark, false);
-        let shown = crate::testkit::render(20, 1, &ctx, |area, canvas| line.view("key ", area, canvas, true));
+        let shown = crate::testkit::render(20, 1, &dark(), |area, canvas| line.view("key ", area, canvas, true));
         assert!(shown.starts_with("key ****") && shown.contains("cursor 8,0"), "{shown}");
     }
 
@@ -247,10 +246,9 @@ mod tests {
         ) {
             let names = ["left", "right", "home", "end", "backspace", "delete", "ctrl-w", "ctrl-left", "ctrl-right", "a", "ctrl-k", "ctrl-u"];
             let mut line = LineInput::new(&letters);
-            let ctx = crate::render_context::RenderContext::new(crate::theme::ThemeName::Dark, false);
             for key in keys {
                 press(&mut line, names[key]);
-                crate::testkit::render(width, 1, &ctx, |area, canvas| line.view("> ", area, canvas, true));
+                crate::testkit::render(width, 1, &dark(), |area, canvas| line.view("> ", area, canvas, true));
             }
         }
     }

@@ -23,7 +23,7 @@ pub mod scroll;
 pub mod series;
 pub mod table;
 #[cfg(test)]
-mod testing;
+pub(crate) mod testing;
 pub mod timeline;
 pub(crate) mod undo;
 

@@ -115,18 +115,16 @@ mod tests {
     use crossterm::event::KeyModifiers;
 
     use super::*;
-    use crate::render_context::RenderContext;
     use crate::testkit::render;
-    use crate::theme::ThemeName;
+    use crate::widgets::testing::mono;
 
     /// Also checks that only the visible lines are built.
     #[test]
     fn scrolling_stops_at_both_ends() {
-        let ctx = RenderContext::new(ThemeName::Mono, false);
         let mut scroll = Scroll::default();
         let top_line = |scroll: &Scroll| {
             let lines_built = Cell::new(0);
-            let screen = render(10, 3, &ctx, |area, canvas| {
+            let screen = render(10, 3, &mono(), |area, canvas| {
                 scroll.view(
                     100_000,
                     |at| {
@@ -165,10 +163,9 @@ mod tests {
 
     #[test]
     fn scroll_arrows_are_shown_on_the_border() {
-        let ctx = RenderContext::new(ThemeName::Mono, false);
         let mut scroll = Scroll::default();
         let shown = |scroll: &Scroll| {
-            render(12, 5, &ctx, |area, canvas| {
+            render(12, 5, &mono(), |area, canvas| {
                 let inner = canvas.pane(area, "", false);
                 scroll.view(5, |at| Line::raw(at.to_string()), inner, canvas);
             })

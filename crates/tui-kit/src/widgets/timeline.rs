@@ -88,8 +88,8 @@ pub fn down_for(ms: i64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::theme::ThemeName;
     use crate::widgets::series::BUCKET_MS;
+    use crate::widgets::testing::mono;
 
     #[test]
     fn timeline_shows_roles_and_outages() {
@@ -97,7 +97,6 @@ mod tests {
         for (bucket, role) in [(0, FOLLOWER), (1, LEADER), (2, LEADER), (3, DOWN), (5, FOLLOWER)] {
             roles.record(bucket * BUCKET_MS, role);
         }
-        let ctx = RenderContext::new(ThemeName::Mono, false);
-        assert_eq!(Line::from(spans(&roles, 8, &ctx)).to_string(), "··━██×·━");
+        assert_eq!(Line::from(spans(&roles, 8, &mono())).to_string(), "··━██×·━");
     }
 }

@@ -268,7 +268,7 @@ mod tests {
 
     use super::*;
     use crate::testkit::render;
-    use crate::theme::ThemeName;
+    use crate::widgets::testing::dark;
 
     fn due(slug: &str, at: &str) -> v1::CalendarDate {
         v1::CalendarDate {
@@ -277,10 +277,6 @@ mod tests {
             title: format!("About {slug}"),
             ..Default::default()
         }
-    }
-
-    fn dark() -> RenderContext {
-        RenderContext::new(ThemeName::Dark, false)
     }
 
     #[test]

@@ -220,7 +220,7 @@ fn audience(thread: &v1::Thread) -> &'static str {
 mod tests {
     use super::*;
     use crate::testkit::render;
-    use crate::theme::ThemeName;
+    use crate::widgets::testing::mono;
 
     #[test]
     fn age_has_one_unit_and_says_when_it_changes() {
@@ -241,9 +241,8 @@ mod tests {
         let mut table = Table::new(columns(), |thread: &v1::Thread| thread.number.to_string(), "");
         table.set_rows(vec![thread(1, v1::ThreadVisibility::Private), thread(2, v1::ThreadVisibility::Course)]);
 
-        let ctx = RenderContext::new(ThemeName::Mono, false);
         for width in [38, 78, 123] {
-            let screen = render(width, 3, &ctx, |area, canvas| table.view(area, canvas, false));
+            let screen = render(width, 3, &mono(), |area, canvas| table.view(area, canvas, false));
             assert_eq!(screen.matches("[private]").count(), 1, "{screen}");
         }
     }

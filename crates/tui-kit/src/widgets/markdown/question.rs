@@ -131,11 +131,10 @@ fn code_spans(text: &str) -> Vec<Range<usize>> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::theme::ThemeName;
+    use crate::widgets::testing::dark;
 
     fn shown(source: &str) -> String {
-        let ctx = RenderContext::new(ThemeName::Dark, false);
-        let lines = question(Backticks::Shown, source, 60, Style::new(), &ctx);
+        let lines = question(Backticks::Shown, source, 60, Style::new(), &dark());
         lines.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n")
     }
 

@@ -11,7 +11,7 @@ use crate::theme::ThemeName;
 use crate::widgets::Part as _;
 use crate::widgets::picture::Framing;
 use crate::widgets::picture::tests::flag;
-use crate::widgets::testing::press;
+use crate::widgets::testing::{dark, mono, press};
 
 const SAMPLE: &str = "\
 # Consensus
@@ -51,10 +51,6 @@ fn main() {
 
 [^1]: Three states.
 ";
-
-fn dark() -> RenderContext {
-    RenderContext::new(ThemeName::Dark, false)
-}
 
 fn text_lines(markdown: &str, width: u16, plain: bool) -> Vec<String> {
     lines(markdown, width, &RenderContext::new(ThemeName::Mono, plain)).iter().map(ToString::to_string).collect()
@@ -230,8 +226,7 @@ proptest::proptest! {
 #[test]
 fn generated_text_keeps_line_breaks() {
     let text = "First line\nsecond **line**\n\n- an item\n- another";
-    let ctx = RenderContext::new(ThemeName::Mono, false);
-    let shown: Vec<String> = generated(text, 40, &ctx).iter().map(ToString::to_string).collect();
+    let shown: Vec<String> = generated(text, 40, &mono()).iter().map(ToString::to_string).collect();
     assert_eq!(shown, ["First line", "second line", "", "• an item", "• another"]);
     assert_eq!(text_lines(text, 40, false)[0], "First line second line");
 }
@@ -244,7 +239,7 @@ fn generated_text_keeps_code_indentation() {
 }
 
 fn generated_lines(markdown: &str) -> Vec<String> {
-    generated(markdown, 80, &RenderContext::new(ThemeName::Dark, false)).iter().map(ToString::to_string).collect()
+    generated(markdown, 80, &dark()).iter().map(ToString::to_string).collect()
 }
 
 fn table_of(columns: usize, row: &str, rows: usize) -> String {
@@ -386,6 +381,6 @@ fn backticks_stay_only_around_spaces() {
 
 #[test]
 fn short_inline_code_stays_on_one_line() {
-    let lines = lines("The function returns `'1 d 2 h'`.", 26, &RenderContext::new(ThemeName::Dark, false));
+    let lines = lines("The function returns `'1 d 2 h'`.", 26, &dark());
     assert_eq!(lines.iter().map(ToString::to_string).collect::<Vec<_>>(), ["The function returns", "'1 d 2 h'."]);
 }

@@ -125,13 +125,12 @@ fn stands_apart(line: &str, range: &Range<usize>) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use crate::render_context::RenderContext;
     use crate::testkit::render;
-    use crate::theme::ThemeName;
     use crate::widgets::markdown::{MarkdownView, message};
+    use crate::widgets::testing::{dark, mono};
 
     fn shown(typed: &str) -> String {
-        let lines = message(typed, 80, &RenderContext::new(ThemeName::Dark, false));
+        let lines = message(typed, 80, &dark());
         lines.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n")
     }
 
@@ -158,8 +157,7 @@ mod tests {
         let mut view = MarkdownView::new("");
         view.set_messages(&[("**Style**".into(), "def __init__():\n  pass".into())]);
 
-        let ctx = RenderContext::new(ThemeName::Mono, false);
-        let screen = render(40, 6, &ctx, |area, canvas| view.view(area, canvas, true));
+        let screen = render(40, 6, &mono(), |area, canvas| view.view(area, canvas, true));
         assert!(screen.starts_with("Style\n\ndef __init__():\n  pass\n"), "{screen}");
     }
 

@@ -72,18 +72,16 @@ pub(super) fn view<R>(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::render_context::RenderContext;
     use crate::testkit::render;
-    use crate::theme::ThemeName;
     use crate::widgets::table::Width;
+    use crate::widgets::testing::dark;
 
     #[test]
     fn marker_is_on_the_last_row_even_if_it_is_full() {
-        let ctx = RenderContext::new(ThemeName::Dark, false);
         let columns = [Column::new("note", Width::Fill(1), |(): &(), _| Line::default())];
         let cells = [Line::raw("x".repeat(200))];
 
-        let shown = render(30, 3, &ctx, |area, canvas| view(&columns, &cells, &[(0, 10)], area, canvas));
+        let shown = render(30, 3, &dark(), |area, canvas| view(&columns, &cells, &[(0, 10)], area, canvas));
 
         assert!(shown.lines().nth(2).is_some_and(|row| row.ends_with("x ▼")), "{shown}");
     }

@@ -7,7 +7,7 @@ use ratatui::text::Line;
 use super::*;
 use crate::action::{BOTTOM, DOWN};
 use crate::testkit::render;
-use crate::widgets::testing::{mouse, press};
+use crate::widgets::testing::{dark, mouse, press};
 
 type Row = (u32, &'static str);
 
@@ -25,8 +25,7 @@ fn table(rows: &[Row]) -> Table<Row> {
 }
 
 fn render_table<R>(table: &Table<R>, width: u16, height: u16) -> String {
-    let ctx = RenderContext::new(ThemeName::Dark, false);
-    render(width, height, &ctx, |area, canvas| table.view(area, canvas, true))
+    render(width, height, &dark(), |area, canvas| table.view(area, canvas, true))
 }
 
 const ROWS: &[Row] = &[(3, "cleo"), (10, "ada"), (7, "bob")];
@@ -272,7 +271,7 @@ proptest! {
         let mut table = Table::new([title].into_iter().chain(others).collect(), |()| String::new(), "");
         table.set_rows(vec![()]);
 
-        let ctx = RenderContext::new(ThemeName::Dark, false);
+        let ctx = dark();
         let screen = render(table_width, 2, &ctx, |area, canvas| table.view(area, canvas, true));
         prop_assert!(!(screen.contains("t…") && screen.contains(ctx.glyphs.dash)), "{screen}");
     }
@@ -303,7 +302,7 @@ fn finished_table_is_dimmed_and_opens_on_latest_row() {
     dimmed.select_key("b");
 
     // Dim text looks plain until the terminal has reported its colours.
-    let mut ctx = RenderContext::new(ThemeName::Dark, false);
+    let mut ctx = dark();
     ctx.theme.dim = ctx.theme.warn;
     let draw = |table: &Table<Row>| render(40, 5, &ctx, |area, canvas| table.view(area, canvas, true));
     assert_eq!(draw(&finished), draw(&dimmed));
