@@ -28,18 +28,27 @@ pub async fn wait(target: &AssignmentRef, session: &Session) -> Result<()> {
     let (began, progress) = (Instant::now(), Spinner::new(session.is_json()));
     loop {
         let found = super::get(target, session).await?;
-        let timeout = match found.trial.unwrap_or_default().state() {
-            CheckState::Waiting if found.runners > 0 => START_TIMEOUT,
-            CheckState::Running => RESULT_TIMEOUT,
-            _ => Duration::ZERO,
-        };
-        if began.elapsed() >= timeout {
+        if began.elapsed() >= timeout(&found) {
             progress.finish();
             return Ok(());
         }
         progress.set_message("A runner is trying the tests");
         tokio::time::sleep(POLL_INTERVAL).await;
     }
+}
+
+fn timeout(found: &v1::GetCheckerResponse) -> Duration {
+    match found.trial.as_ref().map(v1::Trial::state) {
+        Some(CheckState::Waiting) if found.runners > 0 => START_TIMEOUT,
+        Some(CheckState::Running) => RESULT_TIMEOUT,
+        _ => Duration::ZERO,
+    }
+}
+
+/// Returns true if an assignment's starter code is held back, or if its trial run is worth waiting for.
+pub async fn may_be_held(target: &AssignmentRef, session: &Session) -> bool {
+    let is_on_trial = super::get(target, session).await.is_ok_and(|found| !timeout(&found).is_zero());
+    is_on_trial || assignment::get(target, session).await.is_ok_and(|found| found.starter_held)
 }
 
 /// Says why an assignment's starter code is held back, and how to release it.

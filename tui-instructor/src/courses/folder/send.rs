@@ -1,6 +1,6 @@
 //! Sends the planned requests that update a whole course, and uploads the files that those requests need.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -62,10 +62,8 @@ pub async fn run(
     }
     let results = join_all(running).await;
 
-    for step in
-        steps.iter().filter(|step| starts_trial(step) && !sender.is_published && results.iter().all(Result::is_ok))
-    {
-        Box::pin(trial::note_if_held(&AssignmentRef::new(&sender.course, &step.part.key), session)).await;
+    if !sender.is_published && results.iter().all(Result::is_ok) {
+        Box::pin(note_held_starters(&sender.course, steps, session)).await;
     }
     for note in sender.test_notes.lock().await.lines(&sender.course) {
         session.note(&note);
@@ -74,6 +72,18 @@ pub async fn run(
         session.note(&note);
     }
     results.into_iter().collect()
+}
+
+/// Tells the user whose starter code is held back. The assignments share their round trips, unless a runner tries one.
+async fn note_held_starters(course: &str, steps: &[Step], session: &Session) {
+    let keys: BTreeSet<_> = steps.iter().filter(|step| starts_trial(step)).map(|step| &step.part.key).collect();
+    let targets: Vec<_> = keys.into_iter().map(|key| AssignmentRef::new(course, key)).collect();
+    let doubts = join_all(targets.iter().map(|target| trial::may_be_held(target, session))).await;
+    for (target, may_be_held) in targets.iter().zip(doubts) {
+        if may_be_held {
+            trial::note_if_held(target, session).await;
+        }
+    }
 }
 
 fn with_part(mut error: Error, step: &Step) -> Error {
