@@ -63,7 +63,6 @@ pub use web::{NoAuthority, certificate_error, is_loopback, root_cause, web_clien
 use std::sync::Arc;
 
 use rustls::crypto::CryptoProvider;
-use rustls::crypto::ring::kx_group;
 
 /// The ALPN identifier of HTTP/2, which runs inside the TLS connection.
 pub(crate) const ALPN: &[u8] = b"h2";
@@ -71,7 +70,5 @@ pub(crate) const ALPN: &[u8] = b"h2";
 /// Returns the cryptography provider for all TLS connections.
 #[expect(deprecated, reason = "ring has no post-quantum key exchange; see docs/decisions/0010-tls.md")]
 pub fn provider() -> Arc<CryptoProvider> {
-    // The default order begins with P-384, which is many times slower in ring.
-    let kx_groups = vec![kx_group::X25519, kx_group::SECP256R1, kx_group::SECP384R1];
-    Arc::new(CryptoProvider { kx_groups, ..rustls::crypto::ring::default_provider() })
+    Arc::new(rustls::crypto::ring::default_provider())
 }

@@ -11,8 +11,7 @@ use lectern_tls::{
 };
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpListener;
-use tokio_rustls::{TlsAcceptor, TlsConnector};
-use x509_parser::prelude::{FromDer as _, X509Certificate};
+use tokio_rustls::TlsAcceptor;
 
 const TIMEOUT: Duration = Duration::from_mins(2);
 const HELLO: &[u8] = b"hello";
@@ -366,21 +365,4 @@ fn ca_file_agrees_with_its_fingerprint() {
     assert!(!cluster.trust_by_fingerprint().agrees_with(&Trust::Loopback));
     let Trust::Authorities(authorities) = cluster.trust_by_ca_file() else { panic!("a file holds authorities") };
     assert_eq!(Fingerprint::of(&authorities[0]), cluster.authority().fingerprint());
-}
-
-#[tokio::test]
-async fn handshake_uses_fast_curves() {
-    let cluster = Cluster::new("c");
-    let (client_end, server_end) = tokio::io::duplex(64 << 10);
-    let acceptor = TlsAcceptor::from(cluster.node(1).server_config(Accepts::Everybody));
-    let connector = TlsConnector::from(cluster.trust_by_fingerprint().node_config(None).unwrap());
-
-    let connecting = connector.connect("node".try_into().unwrap(), client_end);
-    let (client, _server) = tokio::try_join!(connecting, acceptor.accept(server_end)).unwrap();
-
-    let (_, connection) = client.get_ref();
-    assert_eq!(connection.negotiated_key_exchange_group().unwrap().name(), rustls::NamedGroup::X25519);
-    let key_bits = |der: &[u8]| X509Certificate::from_der(der).unwrap().1.public_key().parsed().unwrap().key_size();
-    let chain: Vec<_> = connection.peer_certificates().unwrap().iter().map(|der| key_bits(der)).collect();
-    assert_eq!(chain, [256, 256]);
 }

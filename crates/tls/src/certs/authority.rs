@@ -9,7 +9,6 @@ use x509_parser::prelude::{FromDer as _, X509Certificate};
 
 use crate::certs::CertsError;
 use crate::certs::files::{self, PUBLIC, SECRET};
-use crate::certs::request::generate_key_pair;
 
 /// The paths of a newly issued certificate and its key.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -58,7 +57,7 @@ pub struct AuthorityFiles {
 impl AuthorityFiles {
     /// Generates a cluster's first CA, without writing anything.
     pub fn generate(cluster: &str, validity: ValidityPeriod) -> Result<Self, CertsError> {
-        let key = generate_key_pair()?;
+        let key = KeyPair::generate()?;
         let certificates = params(cluster, 1, validity).self_signed(&key)?.pem();
         Ok(Self { certificates, key: key.serialize_pem(), succession: String::new() })
     }
@@ -140,7 +139,7 @@ impl Authority {
     /// Creates the next CA. The new CA signs its own certificate, and the current CA cross-signs it. Both CAs stay
     /// trusted, but only the new one signs certificates from now on.
     pub fn rotate(self, validity: ValidityPeriod) -> Result<Self, CertsError> {
-        let key = generate_key_pair()?;
+        let key = KeyPair::generate()?;
         let params = params(&self.cluster, self.generation + 1, validity);
         let certificate = params.self_signed(&key)?;
         let mut cross_params = params;

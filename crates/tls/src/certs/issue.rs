@@ -5,10 +5,9 @@ use std::path::Path;
 
 use crate::{Name, is_operator_name, read_certificates};
 use rcgen::ExtendedKeyUsagePurpose::{ClientAuth, ServerAuth};
-use rcgen::{CertificateParams, DistinguishedName, DnType, KeyUsagePurpose, PublicKeyData, SanType};
+use rcgen::{CertificateParams, DistinguishedName, DnType, KeyPair, KeyUsagePurpose, PublicKeyData, SanType};
 use x509_parser::prelude::{FromDer as _, GeneralName, X509Certificate};
 
-use crate::certs::request::generate_key_pair;
 use crate::certs::{Authority, CertsError, Issued, SigningRequest, ValidityPeriod};
 
 /// Returns true if the text is an IP address or a well-formed DNS name.
@@ -114,7 +113,7 @@ impl Authority {
         validity: ValidityPeriod,
         renew: bool,
     ) -> Result<Issued, CertsError> {
-        let key = generate_key_pair()?;
+        let key = KeyPair::generate()?;
         let hosts = if renew && hosts.is_empty() { hosts_of(&self.certificate_path(stem)) } else { hosts.to_vec() };
         self.write(stem, self.certify(&key, name, hosts, validity)?, &key.serialize_pem(), renew)
     }

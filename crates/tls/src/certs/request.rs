@@ -7,12 +7,7 @@ use crate::certs::CertsError;
 
 /// Generates a private key, in PEM.
 pub fn generate_key() -> Result<String, CertsError> {
-    Ok(generate_key_pair()?.serialize_pem())
-}
-
-/// Generates a P-256 key. rcgen's default, P-384, would make every handshake many times slower.
-pub(super) fn generate_key_pair() -> Result<KeyPair, rcgen::Error> {
-    KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)
+    Ok(KeyPair::generate()?.serialize_pem())
 }
 
 /// A certificate signing request with a verified signature, which proves that its creator has the private key.
