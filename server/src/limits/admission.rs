@@ -18,9 +18,8 @@ const RESERVED_CALLS: usize = 16;
 const BUSY_BACKLOG: Duration = Duration::from_millis(100);
 /// The backlog at which autosaves are shed too.
 const SEVERE_BACKLOG: Duration = Duration::from_millis(400);
-/// Shed calls are asked back one by one at this interval, so that refusing them doesn't become the load.
+/// Shed reloads are asked back one by one at this interval, so that refusing them doesn't become the load.
 const RETRY_SPACING: Duration = Duration::from_millis(4);
-const MIN_RETRY: Duration = Duration::from_millis(200);
 const MAX_RETRY: Duration = Duration::from_secs(4);
 
 /// How important a call is, from most to least.
@@ -44,7 +43,7 @@ struct Calls {
     began_at: BTreeMap<u64, Instant>,
     last_number: u64,
     count_by_priority: [usize; 3],
-    /// When the call that was shed last should return.
+    /// When the reload that was shed last should return.
     last_retry_at: Option<Instant>,
 }
 
@@ -73,7 +72,9 @@ impl Admission {
             Priority::Reload => backlog >= BUSY_BACKLOG,
         };
         if is_overloaded && calls.count_by_priority[priority as usize] >= RESERVED_CALLS {
-            return Err(calls.shed(now));
+            // An autosave that returned before the next one was due would add to the load.
+            let retry_after = if priority == Priority::Autosave { MAX_RETRY } else { calls.next_turn(backlog, now) };
+            return Err(Shed { retry_after });
         }
 
         calls.last_number += 1;
@@ -93,11 +94,12 @@ impl Calls {
         self.began_at.values().nth(CROWD - 1).map_or(Duration::ZERO, |at| now.saturating_duration_since(*at))
     }
 
-    fn shed(&mut self, now: Instant) -> Shed {
+    /// Returns how long a shed reload must wait.
+    fn next_turn(&mut self, backlog: Duration, now: Instant) -> Duration {
         let queue = self.last_retry_at.map_or(Duration::ZERO, |at| at.saturating_duration_since(now));
-        let retry_after = (queue + RETRY_SPACING).clamp(MIN_RETRY, MAX_RETRY);
+        let retry_after = (queue + RETRY_SPACING).max(backlog * 2).min(MAX_RETRY);
         self.last_retry_at = Some(now + retry_after);
-        Shed { retry_after }
+        retry_after
     }
 }
 
@@ -135,6 +137,18 @@ mod tests {
 
         drop(one_more);
         assert_eq!(admitted(SEVERE_BACKLOG), [500; 3]);
+    }
+
+    #[test]
+    fn shed_calls_stay_away_longer_on_a_slower_node() {
+        let admission = Admission::default();
+        let start = Instant::now();
+        let _waiting = [Autosave, Reload].map(|it| fill(&admission, it, RESERVED_CALLS, start));
+        let retry_after = |priority, wait| admission.enter(priority, start + wait).err().unwrap().retry_after;
+
+        assert_eq!(retry_after(Reload, BUSY_BACKLOG), Duration::from_millis(200));
+        assert_eq!(retry_after(Reload, Duration::from_secs(1)), Duration::from_secs(2));
+        assert_eq!(retry_after(Autosave, SEVERE_BACKLOG), MAX_RETRY);
     }
 
     /// For ten seconds, 400 clients a second arrive at a node that serves 200.
