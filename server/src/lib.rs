@@ -34,6 +34,7 @@ pub mod logging;
 mod mail;
 pub mod metrics;
 pub mod node;
+mod own_thread;
 pub mod peer;
 pub mod recover;
 pub mod s3;

@@ -151,7 +151,7 @@ pub fn install() -> Result<Exporter, BuildError> {
 pub(crate) fn serve(exporter: Exporter, listener: TcpListener, tls: Option<&Tls>) -> io::Result<()> {
     let tls = if listener.local_addr()?.ip().is_loopback() { None } else { tls.cloned() };
     let capacity = ConnectionCapacity { total: COLLECTOR_CONNECTIONS, per_address: COLLECTOR_CONNECTIONS };
-    exporter.serve(incoming(listener, Listener::Metrics, capacity, tls));
+    exporter.serve(incoming(listener, Listener::Metrics, capacity, tls, tokio::runtime::Handle::current()));
     Ok(())
 }
 

@@ -24,6 +24,7 @@ use std::time::Duration;
 use lectern_tls::{Accepts, Name, Problem};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpSocket, TcpStream};
+use tokio::runtime::Handle;
 use tokio::sync::{Semaphore, mpsc};
 use tokio_rustls::TlsAcceptor;
 use tokio_stream::wrappers::ReceiverStream;
@@ -62,6 +63,9 @@ const TLS_HANDSHAKE: u8 = 0x16;
 /// The reply to a TLS client if this node has no certificates. The reply shows both TLS libraries and human readers
 /// that the node doesn't use TLS.
 const NO_TLS_RESPONSE: &[u8] = b"HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\nThis node has no TLS.\n";
+
+/// Passes established connections to tonic.
+type Ready = mpsc::Sender<io::Result<Connection>>;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Listener {
@@ -109,16 +113,17 @@ pub(crate) fn listen(address: SocketAddr) -> io::Result<TcpListener> {
 }
 
 /// Starts accepting connections, up to `capacity` at once, and returns them as a stream for `serve_with_incoming`.
-/// Dropping the stream stops the accept loop.
+/// Handshakes run on the runtime `handshakes`. Dropping the stream stops the accept loop.
 pub(crate) fn incoming(
     listener: TcpListener,
     which: Listener,
     capacity: ConnectionCapacity,
     tls: Option<Tls>,
+    handshakes: Handle,
 ) -> ReceiverStream<io::Result<Connection>> {
     let (ready, stream) = mpsc::channel(READY_QUEUE_SIZE);
     let acceptor = Acceptor::new(which, capacity, MAX_HANDSHAKES, tls);
-    tokio::spawn(accept_all(listener, Arc::new(acceptor), ready));
+    tokio::spawn(accept_all(listener, Arc::new(acceptor), handshakes, ready));
     ReceiverStream::new(stream)
 }
 
@@ -133,7 +138,7 @@ struct Acceptor {
     refusals: Refusals,
 }
 
-async fn accept_all(listener: TcpListener, acceptor: Arc<Acceptor>, ready: mpsc::Sender<io::Result<Connection>>) {
+async fn accept_all(listener: TcpListener, acceptor: Arc<Acceptor>, handshakes: Handle, ready: Ready) {
     let mut idle_checks = tokio::time::interval(IDLE_CHECK_INTERVAL);
     idle_checks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     loop {
@@ -147,7 +152,7 @@ async fn accept_all(listener: TcpListener, acceptor: Arc<Acceptor>, ready: mpsc:
             () = ready.closed() => return,
         };
         match accepted {
-            Ok((tcp, from)) => acceptor.admit(tcp, from, &ready),
+            Ok((tcp, from)) => acceptor.admit(tcp, from, &handshakes, &ready),
             Err(error) => {
                 let advice = descriptors::advice(&error.to_string()).unwrap_or_default();
                 tracing::warn!(listener = acceptor.which.label(), "cannot accept connections: {error}{advice}");
@@ -181,10 +186,10 @@ impl Acceptor {
     }
 
     /// Checks a new connection against the limits, then spawns a task for the handshake.
-    fn admit(self: &Arc<Self>, tcp: TcpStream, from: SocketAddr, ready: &mpsc::Sender<io::Result<Connection>>) {
+    fn admit(self: &Arc<Self>, tcp: TcpStream, from: SocketAddr, handshakes: &Handle, ready: &Ready) {
         let Some((mut lifetime, origin)) = self.allocate_slot(from) else { return };
         let (acceptor, ready) = (Arc::clone(self), ready.clone());
-        tokio::spawn(async move {
+        handshakes.spawn(async move {
             let queued = tokio::time::timeout(QUEUE_DEADLINE, acceptor.handshakes.enter(network(from.ip())));
             let turn = tokio::select! {
                 biased;
@@ -321,7 +326,7 @@ mod tests {
         let address = listener.local_addr().unwrap();
         let (ready, mut accepted) = mpsc::channel(READY_QUEUE_SIZE);
         let acceptor = Acceptor::new(Listener::Clients, ConnectionCapacity { total: 100, per_address: 100 }, 4, None);
-        tokio::spawn(accept_all(listener, Arc::new(acceptor), ready));
+        tokio::spawn(accept_all(listener, Arc::new(acceptor), Handle::current(), ready));
         let mut silent = Vec::new();
         for _ in 0..4 {
             silent.push(TcpStream::connect(address).await.unwrap());

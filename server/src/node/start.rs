@@ -128,7 +128,7 @@ pub fn start(config: &Config, peer_listener: TcpListener) -> Result<Running, Sta
     shared.set_applied_time(cluster.now_ms);
     shared.board.set_applied(opened.meta.index, cluster.feature_level);
     shared.board.set_predecessors(lookup::predecessors(&opened.state.newest())?);
-    let peer_runtime = peer::thread::start()?;
+    let peer_runtime = crate::own_thread::start("peers")?;
     let identity = opened.identity.clone();
     let hub = Hub::new(shared.clone(), opened.data.clone(), identity, peer_addresses, peer_runtime.clone());
     // Queue the roster first, so that the replica knows the members from the start.

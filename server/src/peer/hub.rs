@@ -79,7 +79,7 @@ pub(crate) struct Hub {
     pub(super) staging: tokio::sync::Mutex<()>,
     /// The clients' runtime, which also transfers snapshots.
     pub(super) runtime: Handle,
-    /// Runs the links (`thread.rs`).
+    /// Runs the links (`own_thread.rs`).
     peer_runtime: Handle,
 }
 

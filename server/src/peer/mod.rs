@@ -39,7 +39,6 @@ mod receive_snapshot;
 mod send_queue;
 mod send_snapshot;
 mod service;
-pub(crate) mod thread;
 mod unproven;
 
 pub(crate) use dialer::error_to_status;

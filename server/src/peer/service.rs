@@ -11,6 +11,7 @@ use lectern_raft::{HelloRejection, Input, NodeId, Trust};
 use lectern_rpc::internal::v1::peer_service_server::{PeerService, PeerServiceServer};
 use lectern_tls::Name;
 use tokio::net::TcpListener;
+use tokio::runtime::Handle;
 use tokio::sync::mpsc;
 use tokio_stream::StreamExt;
 use tokio_stream::wrappers::ReceiverStream;
@@ -40,7 +41,7 @@ const REPLY_CHANNEL_CAPACITY: usize = 16;
 
 /// Serves peers on `listener` until the process exits.
 pub(crate) async fn serve(hub: Arc<Hub>, listener: TcpListener) -> Result<(), tonic::transport::Error> {
-    let connections = incoming(listener, Listener::Peers, CONNECTION_LIMITS, hub.shared.tls.clone());
+    let connections = incoming(listener, Listener::Peers, CONNECTION_LIMITS, hub.shared.tls.clone(), Handle::current());
     let service = PeerServiceServer::new(PeerServer { hub, refusals: Arc::new(Refusals::new(Listener::Peers)) })
         .max_decoding_message_size(MAX_FRAME_BYTES)
         .max_encoding_message_size(MAX_FRAME_BYTES);

@@ -17,6 +17,7 @@ use super::{Api, dispatch, reflection};
 use crate::limits::ConnectionCapacity;
 use crate::listener::{Listener, incoming};
 use crate::node::Node;
+use crate::own_thread;
 
 /// How long a connection can be idle before the server sends a keepalive ping.
 const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(30);
@@ -64,6 +65,9 @@ pub enum ServeError {
     /// The scratch directory could not be created.
     #[error("the directory for extraction cannot be created: {0}")]
     Scratch(#[from] std::io::Error),
+    /// The thread for handshakes could not be started.
+    #[error("a thread cannot be started: {0}")]
+    Thread(std::io::Error),
 }
 
 /// Serves clients on `listener` until `shutdown` completes, then gives in-flight calls a few seconds to finish.
@@ -75,7 +79,8 @@ pub async fn serve(
 ) -> Result<(), ServeError> {
     let (stop, stopping) = watch::channel(false);
     let mut stopped = stopping.clone();
-    let connections = incoming(listener, Listener::Clients, options.connections, node.tls().cloned());
+    let handshakes = own_thread::start("handshakes").map_err(ServeError::Thread)?;
+    let connections = incoming(listener, Listener::Clients, options.connections, node.tls().cloned(), handshakes);
     let finder = options.search.is_some().then(Arc::default);
     node.set_finder(finder.clone());
     let api =

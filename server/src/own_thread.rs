@@ -1,9 +1,9 @@
-//! The thread that runs all connections to peers.
+//! A runtime on a thread of its own, for tasks that must not queue up with the clients' calls.
 //!
-//! A write crosses these connections four times. On the clients' runtime, it would wait behind their handshakes and
-//! calls each time, and so would heartbeats. A single thread also wakes no other to share its work.
+//! The connections to peers have one. A write crosses them four times, and would wait behind the calls each time, as
+//! would heartbeats. The clients' handshakes have another, because hundreds of them would hold up every ping.
 //!
-//! Nothing on this thread may wait for the disk, so snapshots are read and stored on the clients' runtime.
+//! Nothing on such a thread may wait for the disk, so snapshots are read and stored on the clients' runtime.
 
 use std::io;
 use std::thread::JoinHandle;
@@ -16,12 +16,12 @@ use tokio::sync::oneshot;
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Starts the thread, and returns its runtime. It ends together with the caller's runtime.
-pub(crate) fn start() -> io::Result<Handle> {
+pub(crate) fn start(name: &str) -> io::Result<Handle> {
     let runtime = Builder::new_current_thread().enable_all().build()?;
     let handle = runtime.handle().clone();
 
     let (stop, stopped) = oneshot::channel();
-    let thread = std::thread::Builder::new().name("peers".into()).spawn(move || {
+    let thread = std::thread::Builder::new().name(name.into()).spawn(move || {
         let _sender_dropped = runtime.block_on(stopped);
         runtime.shutdown_timeout(SHUTDOWN_TIMEOUT);
     })?;
