@@ -98,6 +98,11 @@ pub trait Program: Debug + Sized + 'static {
     /// the write to finish before quitting.
     fn is_change(effect: &Self::Effect) -> bool;
 
+    /// Returns true if the effect must begin before the queries that are issued after it. It runs on the screens' thread.
+    fn keeps_order(_effect: &Self::Effect) -> bool {
+        false
+    }
+
     /// Handles a message that no screen is waiting for. Either the effect was started for the model, or the screen that
     /// requested it has closed.
     fn received(request: RequestId, message: Self::Message, cx: &mut Cx<'_, Self>);

@@ -42,10 +42,14 @@ impl<P: Program> Tasks<P> {
         }
         let env = self.env.clone();
         let handle = match work {
-            Work::Program(effect) => self.running.spawn(async move {
-                P::perform(env, effect, reply).await;
-                request
-            }),
+            Work::Program(effect) => {
+                let keeps_order = P::keeps_order(&effect);
+                let task = async move {
+                    P::perform(env, effect, reply).await;
+                    request
+                };
+                if keeps_order { self.running.spawn_local(task) } else { self.running.spawn(task) }
+            }
             Work::Operation(operation) => self.running.spawn_local(async move {
                 let answer = operation.run(&env, &reply).await;
                 reply.feed().send(Incoming::Answer(request, answer)).await;

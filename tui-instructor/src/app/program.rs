@@ -64,6 +64,10 @@ impl Program for Instructor {
         effect.is_change()
     }
 
+    fn keeps_order(effect: &Effect) -> bool {
+        matches!(effect, Effect::Follow)
+    }
+
     fn received(_request: RequestId, message: Message, cx: &mut Cx<'_>) {
         match message {
             // Ignore shared messages after sign-out, since they come from streams that are shutting down.

@@ -82,6 +82,10 @@ impl Program for Student {
         effects::is_change(effect)
     }
 
+    fn keeps_order(effect: &Effect) -> bool {
+        matches!(effect, Effect::Follow)
+    }
+
     fn received(request: RequestId, message: Message, cx: &mut Cx<'_, Self>) {
         match message {
             Message::Shared(message) => shared::received(&message, cx),
