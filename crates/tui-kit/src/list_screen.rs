@@ -3,7 +3,7 @@
 
 use ratatui::layout::Rect;
 
-use crate::action::{Action, OPEN, REFRESH, Scope};
+use crate::action::{Action, OPEN, REFRESH};
 use crate::operation::{LiveData, Query};
 use crate::previews::{self, ListShape, PreviewCx, Previews};
 use crate::remote::RequestId;
@@ -33,14 +33,11 @@ pub trait Listing<P: SharedScreens>: Sized + 'static {
     /// The reason shown for a disabled row action when no row is selected.
     const NO_SELECTION_MESSAGE: &'static str = "Nothing is selected.";
 
-    /// Returns the screen's actions.
-    fn scope(&self) -> &'static Scope;
+    /// Returns the screen's actions, and its name for the title line, such as `terms`.
+    fn about(&self) -> About;
 
     /// Creates the list widget, with no data loaded.
     fn list(&self) -> Rows<P, Self>;
-
-    /// Returns the screen's name for the title line, such as `terms`.
-    fn title(&self) -> String;
 
     /// Returns the heading on the list's border, such as `Join codes of cs101`. If the heading is empty, no border is
     /// drawn.
@@ -136,7 +133,7 @@ impl<P: SharedScreens, L: Listing<P>> ListScreen<P, L> {
 
 impl<P: SharedScreens, L: Listing<P>> Screen<P> for ListScreen<P, L> {
     fn about(&self, _model: &P::Model) -> About {
-        About::new(self.listing.scope(), self.listing.title())
+        self.listing.about()
     }
 
     fn selection(&self, _model: &P::Model, opened_for: Selection) -> Selection {

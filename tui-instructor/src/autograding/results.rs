@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use lectern_frontend::features::courses::section::InSection as _;
 use lectern_proto::v1::{self, CheckState};
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
@@ -107,8 +107,8 @@ impl Listing<Instructor> for TestResults {
 
     const NO_SELECTION_MESSAGE: &'static str = "No result is selected.";
 
-    fn scope(&self) -> &'static Scope {
-        &TEST_RESULTS_SCOPE
+    fn about(&self) -> About {
+        About::new(&TEST_RESULTS_SCOPE, "results")
     }
 
     fn list(&self) -> Rows<Self> {
@@ -129,10 +129,6 @@ impl Listing<Instructor> for TestResults {
         LiveTable::with_rows(self.hw.request::<Checks>(), table, "the results", move |checks| {
             rows(checks).into_iter().filter(|row| shows_all.get() || row.is_latest).collect()
         })
-    }
-
-    fn title(&self) -> String {
-        "results".into()
     }
 
     fn selection(&self, row: &Self::Row, _list: Selection) -> Selection {

@@ -3,9 +3,9 @@
 use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1;
 use lectern_proto::v1::EventKind;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
-use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::screen::{About, Screen};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -52,17 +52,13 @@ impl Listing<Instructor> for List {
 
     const NO_SELECTION_MESSAGE: &str = "No work needs a grade.";
 
-    fn scope(&self) -> &'static Scope {
-        &WAITING_SCOPE
+    fn about(&self) -> About {
+        About::new(&WAITING_SCOPE, "to grade")
     }
 
     fn list(&self) -> Rows<Self> {
         let key = |it: &v1::Assignment| format!("{}/{}", it.course_slug, it.slug);
         LiveTable::new(self.0.clone(), Table::new(columns(), key, Self::NO_SELECTION_MESSAGE), "the work to grade")
-    }
-
-    fn title(&self) -> String {
-        "to grade".into()
     }
 
     fn selection(&self, row: &Self::Row, _list: Selection) -> Selection {

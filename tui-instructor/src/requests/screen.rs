@@ -3,10 +3,10 @@
 use lectern_frontend::features::grading::regrade::{reviewer, scores};
 use lectern_frontend::text::span;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::screen::{About, Screen};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::discussion;
 use lectern_tui_kit::widgets::live_table::LiveTable;
@@ -90,8 +90,8 @@ impl Listing<Instructor> for List {
     const ROW_ACTIONS: &[Action] = &[OPEN, GRANT_ROW, DECLINE_ROW, REASSIGN, SEE_WORK, MESSAGE_LIST];
     const NO_SELECTION_MESSAGE: &str = "No request is selected.";
 
-    fn scope(&self) -> &'static Scope {
-        &REQUESTS_SCOPE
+    fn about(&self) -> About {
+        About::new(&REQUESTS_SCOPE, "requests")
     }
 
     fn list(&self) -> Rows<Self> {
@@ -99,10 +99,6 @@ impl Listing<Instructor> for List {
         let mut rows = LiveTable::new(self.query.clone(), table, "the requests");
         self.apply_filter(&mut rows);
         rows
-    }
-
-    fn title(&self) -> String {
-        "requests".into()
     }
 
     fn selection(&self, row: &Request, list: Selection) -> Selection {

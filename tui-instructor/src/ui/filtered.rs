@@ -1,8 +1,9 @@
 //! Adds the section filter to a list of the shared screens.
 
 use lectern_frontend::features::courses::section::InSection;
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::Action;
 use lectern_tui_kit::list_screen::Listing;
+use lectern_tui_kit::screen::About;
 
 use super::section_filter::SectionFilter;
 use crate::app::{Cx, Instructor, Rows};
@@ -26,16 +27,12 @@ impl<L: Listing<Instructor>> Listing<Instructor> for Filtered<L> {
     const ROW_ACTIONS: &'static [Action] = L::ROW_ACTIONS;
     const NO_SELECTION_MESSAGE: &'static str = L::NO_SELECTION_MESSAGE;
 
-    fn scope(&self) -> &'static Scope {
-        self.listing.scope()
+    fn about(&self) -> About {
+        self.listing.about()
     }
 
     fn list(&self) -> Rows<Self> {
         self.listing.list()
-    }
-
-    fn title(&self) -> String {
-        self.listing.title()
     }
 
     fn heading(&self, rows: &Rows<Self>) -> String {

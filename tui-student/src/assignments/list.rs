@@ -2,10 +2,10 @@
 
 use lectern_frontend::features::deadlines::earn_back;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::render_context::RenderContext;
-use lectern_tui_kit::screen::Cx;
+use lectern_tui_kit::screen::{About, Cx};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
@@ -37,8 +37,8 @@ impl Listing<Student> for Assignments {
 
     const NO_SELECTION_MESSAGE: &'static str = "No assignment is selected.";
 
-    fn scope(&self) -> &'static Scope {
-        &ASSIGNMENTS_SCOPE
+    fn about(&self) -> About {
+        About::new(&ASSIGNMENTS_SCOPE, "assignments")
     }
 
     fn list(&self) -> Rows<Self> {
@@ -48,10 +48,6 @@ impl Listing<Student> for Assignments {
             all
         };
         LiveTable::with_rows(AssignmentList(self.course.clone()), table(), "the assignments", by_date)
-    }
-
-    fn title(&self) -> String {
-        "assignments".into()
     }
 
     fn selection(&self, row: &Self::Row, list: Selection) -> Selection {

@@ -2,9 +2,9 @@
 //! editor.
 
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::Listing;
-use lectern_tui_kit::screen::Cx;
+use lectern_tui_kit::screen::{About, Cx};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -34,16 +34,12 @@ impl Listing<Student> for History {
 
     const NO_SELECTION_MESSAGE: &'static str = "No version is saved yet.";
 
-    fn scope(&self) -> &'static Scope {
-        &HISTORY_SCOPE
+    fn about(&self) -> About {
+        About::new(&HISTORY_SCOPE, "versions")
     }
 
     fn list(&self) -> Rows<Self> {
         LiveTable::new(DraftRevisions(self.assignment_ref.clone()), table(), "the versions")
-    }
-
-    fn title(&self) -> String {
-        "versions".into()
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {

@@ -2,10 +2,10 @@
 
 use lectern_frontend::features::messages::threads::ExamQuestions;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::{ListScreen, Listing, Rows};
 use lectern_tui_kit::operation::Job;
-use lectern_tui_kit::screen::Cx;
+use lectern_tui_kit::screen::{About, Cx};
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen, WriteScreen};
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -47,8 +47,8 @@ impl Listing<Student> for OwnQuestions {
 
     const NO_SELECTION_MESSAGE: &'static str = "No question is selected.";
 
-    fn scope(&self) -> &'static Scope {
-        &EXAM_QUESTIONS_SCOPE
+    fn about(&self) -> About {
+        About::new(&EXAM_QUESTIONS_SCOPE, "questions")
     }
 
     fn list(&self) -> Rows<Student, Self> {
@@ -57,10 +57,6 @@ impl Listing<Student> for OwnQuestions {
         LiveTable::with_rows(query(&self.0), table, "your questions", |all| {
             all.iter().filter(|it| is_own_question(it)).cloned().collect()
         })
-    }
-
-    fn title(&self) -> String {
-        "questions".into()
     }
 
     fn heading(&self, _rows: &Rows<Student, Self>) -> String {

@@ -2,11 +2,11 @@
 
 use lectern_frontend::features::account::ssh::add_key_request;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::Action;
 use lectern_tui_kit::form_screen::{FieldError, FormScreen};
 use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::operation::{Job, Ticket};
-use lectern_tui_kit::screen::{Confirm, Cx};
+use lectern_tui_kit::screen::{About, Confirm, Cx};
 use lectern_tui_kit::widgets::form::{Field, Form};
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -37,8 +37,8 @@ impl Listing<Student> for Keys {
     const ROW_ACTIONS: &'static [Action] = &[REMOVE_KEY];
     const NO_SELECTION_MESSAGE: &'static str = "There is no key.";
 
-    fn scope(&self) -> &'static Scope {
-        &KEYS_SCOPE
+    fn about(&self) -> About {
+        About::new(&KEYS_SCOPE, "ssh keys")
     }
 
     fn list(&self) -> Rows<Self> {
@@ -55,10 +55,6 @@ impl Listing<Student> for Keys {
         ];
         let empty = format!("No keys yet. Press {ADD_KEY} to add one.");
         LiveTable::new(SshKeys, Table::new(columns, |key: &v1::SshKey| key.fingerprint.clone(), empty), "your keys")
-    }
-
-    fn title(&self) -> String {
-        "ssh keys".into()
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {

@@ -3,11 +3,11 @@
 
 use lectern_frontend::features::courses::team::members;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::operation::{Job, Ticket};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{Confirm, Cx};
+use lectern_tui_kit::screen::{About, Confirm, Cx};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -60,8 +60,8 @@ impl Listing<Student> for TeamSignUp {
 
     const NO_SELECTION_MESSAGE: &'static str = "No team is selected.";
 
-    fn scope(&self) -> &'static Scope {
-        &TEAM_SCOPE
+    fn about(&self) -> About {
+        About::new(&TEAM_SCOPE, "team")
     }
 
     fn list(&self) -> Rows<Self> {
@@ -76,10 +76,6 @@ impl Listing<Student> for TeamSignUp {
         );
         let query = TeamsOfSet { course: self.course.clone(), set: self.set.clone() };
         LiveTable::with_rows(query, table, "the teams", |all: &Teams| all.teams.clone())
-    }
-
-    fn title(&self) -> String {
-        "team".into()
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {

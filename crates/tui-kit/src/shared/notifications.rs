@@ -13,7 +13,7 @@ use crate::action::{Action, Group, LIST, OPEN, Scope};
 use crate::list_screen::{Listing, Rows};
 use crate::operation::Job;
 use crate::render_context::RenderContext;
-use crate::screen::{Confirm, Cx};
+use crate::screen::{About, Confirm, Cx};
 use crate::widgets::live_table::LiveTable;
 use crate::widgets::table::{Column, Table, Width};
 
@@ -98,8 +98,8 @@ impl<P: SharedScreens> Listing<P> for NotificationList {
     const ROW_ACTIONS: &'static [Action] = &[OPEN, READ];
     const NO_SELECTION_MESSAGE: &'static str = "No notification is selected.";
 
-    fn scope(&self) -> &'static Scope {
-        &SCOPE
+    fn about(&self) -> About {
+        About::new(&SCOPE, "notifications")
     }
 
     fn list(&self) -> Rows<P, Self> {
@@ -109,10 +109,6 @@ impl<P: SharedScreens> Listing<P> for NotificationList {
             table.row_style(row_style),
             "the notifications",
         )
-    }
-
-    fn title(&self) -> String {
-        "notifications".into()
     }
 
     fn heading(&self, rows: &Rows<P, Self>) -> String {

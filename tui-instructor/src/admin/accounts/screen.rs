@@ -1,9 +1,9 @@
 //! The account management screen for administrators.
 
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
-use lectern_tui_kit::screen::{Confirm, Screen};
+use lectern_tui_kit::screen::{About, Confirm, Screen};
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
@@ -27,17 +27,13 @@ impl Listing<Instructor> for List {
     const ROW_ACTIONS: &[Action] = &[OPEN, EDIT, CODE, SUSPEND_ACCOUNT, ERASE];
     const NO_SELECTION_MESSAGE: &str = "No account is selected.";
 
-    fn scope(&self) -> &'static Scope {
-        &ACCOUNTS_SCOPE
+    fn about(&self) -> About {
+        About::new(&ACCOUNTS_SCOPE, "accounts")
     }
 
     fn list(&self) -> Rows<Self> {
         let table = Table::new(columns(), |user: &v1::User| user.user_id.clone(), "No accounts.");
         LiveTable::new(Accounts::default(), table, "the accounts")
-    }
-
-    fn title(&self) -> String {
-        "accounts".into()
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {

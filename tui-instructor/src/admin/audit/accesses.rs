@@ -1,9 +1,9 @@
 //! The access log screen. For each day, it shows which staff members read which students' work.
 
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::Action;
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
-use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::screen::{About, Screen};
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 
@@ -29,8 +29,8 @@ impl Listing<Instructor> for List {
 
     const ROW_ACTIONS: &[Action] = &[];
 
-    fn scope(&self) -> &'static Scope {
-        &ACCESSES_SCOPE
+    fn about(&self) -> About {
+        About::new(&ACCESSES_SCOPE, "who read")
     }
 
     fn list(&self) -> Rows<Self> {
@@ -40,10 +40,6 @@ impl Listing<Instructor> for List {
         };
         let filter = v1::ListAccessesRequest::of(&self.course);
         LiveTable::new(Accesses { filter, limit: MAX_SHOWN }, Table::new(columns(), key, NO_ACCESSES), "access log")
-    }
-
-    fn title(&self) -> String {
-        "who read".into()
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {

@@ -1,10 +1,10 @@
 //! The audit log screen, which shows who changed what, when and why.
 
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::screen::{About, Screen};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::preview::Preview;
@@ -35,20 +35,17 @@ impl Listing<Instructor> for List {
 
     const NO_SELECTION_MESSAGE: &str = "No changes yet.";
 
-    fn scope(&self) -> &'static Scope {
+    fn about(&self) -> About {
         // A course's audit log is a tab of the course screen, so its key bindings differ from those of the server's
         // audit log.
-        if self.course.is_empty() { &ALL_AUDIT_SCOPE } else { &AUDIT_SCOPE }
+        let scope = if self.course.is_empty() { &ALL_AUDIT_SCOPE } else { &AUDIT_SCOPE };
+        About::new(scope, "audit")
     }
 
     fn list(&self) -> Rows<Self> {
         let table = Table::new(columns(), |entry: &v1::AuditEntry| entry.audit_id.clone(), Self::NO_SELECTION_MESSAGE);
         let filter = v1::ListAuditRequest::of(&self.course);
         LiveTable::new(AuditTrail { filter, limit: MAX_SHOWN }, table, "the audit log")
-    }
-
-    fn title(&self) -> String {
-        "audit".into()
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {

@@ -1,9 +1,9 @@
 //! The screen where administrators link Lectern accounts to users of an identity provider (LDAP or OIDC).
 
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
-use lectern_tui_kit::screen::{Confirm, Screen, Tone};
+use lectern_tui_kit::screen::{About, Confirm, Screen, Tone};
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -28,8 +28,8 @@ impl Listing<Instructor> for List {
     const ROW_ACTIONS: &[Action] = &[OPEN, UNLINK];
     const NO_SELECTION_MESSAGE: &str = "No link is selected.";
 
-    fn scope(&self) -> &'static Scope {
-        &LINKS_SCOPE
+    fn about(&self) -> About {
+        About::new(&LINKS_SCOPE, "links")
     }
 
     fn list(&self) -> Rows<Self> {
@@ -40,10 +40,6 @@ impl Listing<Instructor> for List {
             Table::new(columns(), key, format!("No accounts are linked. Press {LINK} to link one.")),
             "the links",
         )
-    }
-
-    fn title(&self) -> String {
-        "links".into()
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {

@@ -2,9 +2,9 @@
 
 use lectern_frontend::text::zone;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
-use lectern_tui_kit::screen::{Confirm, Screen};
+use lectern_tui_kit::screen::{About, Confirm, Screen};
 use lectern_tui_kit::widgets::form::{Field, Form};
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Table, Timing};
@@ -28,18 +28,14 @@ impl Listing<Instructor> for List {
     const ROW_ACTIONS: &[Action] = &[OPEN, EDIT, DELETE];
     const NO_SELECTION_MESSAGE: &str = "No term is selected.";
 
-    fn scope(&self) -> &'static Scope {
-        &TERMS_SCOPE
+    fn about(&self) -> About {
+        About::new(&TERMS_SCOPE, "terms")
     }
 
     fn list(&self) -> Rows<Self> {
         let empty = format!("No terms yet. Press {ADD} to add one.");
         let table = Table::new(columns(), |term: &v1::Term| term.term_id.clone(), empty).dated(timing);
         LiveTable::new(Terms::default(), table, "the terms")
-    }
-
-    fn title(&self) -> String {
-        "terms".into()
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {

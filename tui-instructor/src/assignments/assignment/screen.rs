@@ -2,10 +2,10 @@
 
 use lectern_frontend::features::coursework::assignment::{class_due_at_ms, is_due_date_moved};
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, BACK, OPEN, Scope};
+use lectern_tui_kit::action::{Action, BACK, OPEN};
 use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::render_context::RenderContext;
-use lectern_tui_kit::screen::Confirm;
+use lectern_tui_kit::screen::{About, Confirm};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::Form;
@@ -93,18 +93,14 @@ impl Listing<Instructor> for Assignments {
     ];
     const NO_SELECTION_MESSAGE: &'static str = "No assignment is selected.";
 
-    fn scope(&self) -> &'static Scope {
-        &ASSIGNMENTS_SCOPE
+    fn about(&self) -> About {
+        About::new(&ASSIGNMENTS_SCOPE, "assignments")
     }
 
     fn list(&self) -> Rows<Self> {
         let empty = format!("No assignments yet. Press {ADD} to add one, or {ADD_QUIZ} for a quiz.");
         let table = Table::new(columns(), |it: &v1::Assignment| it.slug.clone(), empty).dated(timing);
         LiveTable::new(super::Assignments { course: self.course.clone() }, table, "the assignments")
-    }
-
-    fn title(&self) -> String {
-        "assignments".into()
     }
 
     fn selection(&self, row: &Self::Row, list: Selection) -> Selection {

@@ -2,9 +2,9 @@
 
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
-use lectern_tui_kit::screen::{Confirm, Screen};
+use lectern_tui_kit::screen::{About, Confirm, Screen};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::preview::Preview;
@@ -32,8 +32,8 @@ impl Listing<Instructor> for List {
     type Row = v1::Item;
     type Query = QuizAndBank;
 
-    fn scope(&self) -> &'static Scope {
-        &PICK_QUESTIONS_SCOPE
+    fn about(&self) -> About {
+        About::new(&PICK_QUESTIONS_SCOPE, "question bank")
     }
 
     fn list(&self) -> Rows<Self> {
@@ -49,10 +49,6 @@ impl Listing<Instructor> for List {
                 .cloned()
                 .collect()
         })
-    }
-
-    fn title(&self) -> String {
-        "question bank".into()
     }
 
     fn preview(&self, item: &v1::Item, pane: &Pane<'_>) -> Option<Preview> {

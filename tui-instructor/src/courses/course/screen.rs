@@ -2,8 +2,9 @@
 
 use lectern_frontend::session::All;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::Listing;
+use lectern_tui_kit::screen::About;
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -24,17 +25,13 @@ impl Listing<Instructor> for Courses {
     const ROW_ACTIONS: &'static [Action] = &[OPEN, COURSE_AUDIT, DELETE_COURSE];
     const NO_SELECTION_MESSAGE: &'static str = "No course is selected.";
 
-    fn scope(&self) -> &'static Scope {
-        &COURSES_SCOPE
+    fn about(&self) -> About {
+        About::new(&COURSES_SCOPE, "all courses")
     }
 
     fn list(&self) -> Rows<Self> {
         let table = Table::new(columns(), |course: &v1::Course| course.course_id.clone(), "No courses yet.");
         LiveTable::new(All(v1::ListCoursesRequest { all: true, ..Default::default() }), table, "the courses")
-    }
-
-    fn title(&self) -> String {
-        "all courses".into()
     }
 
     fn selection(&self, row: &Self::Row, _list: Selection) -> Selection {

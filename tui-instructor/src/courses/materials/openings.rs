@@ -1,9 +1,9 @@
 //! The list of students who opened a material, with the time each first opened it.
 
 use lectern_proto::v1::{self, Opening};
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::Action;
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
-use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::screen::{About, Screen};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::preview::Preview;
@@ -32,17 +32,13 @@ impl Listing<Instructor> for List {
 
     const ROW_ACTIONS: &[Action] = &[];
 
-    fn scope(&self) -> &'static Scope {
-        &OPENINGS_SCOPE
+    fn about(&self) -> About {
+        About::new(&OPENINGS_SCOPE, "opened")
     }
 
     fn list(&self) -> Rows<Self> {
         let key = |opening: &Opening| opening.student.clone().unwrap_or_default().user_id;
         LiveTable::new(self.query.clone(), Table::new(columns(), key, NO_OPENINGS), "who opened it")
-    }
-
-    fn title(&self) -> String {
-        "opened".into()
     }
 
     fn selection(&self, row: &Self::Row, list: Selection) -> Selection {

@@ -3,10 +3,10 @@
 use lectern_frontend::features::courses::material::Materials;
 use lectern_frontend::features::courses::material_rows::{Entry, Folds};
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::render_context::RenderContext;
-use lectern_tui_kit::screen::{Confirm, Screen};
+use lectern_tui_kit::screen::{About, Confirm, Screen};
 use lectern_tui_kit::shared::material::{self, ReaderScreen};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
@@ -61,8 +61,8 @@ impl Listing<Instructor> for List {
     const ROW_ACTIONS: &[Action] = &[OPEN, EDIT, DELETE, WHO_OPENED];
     const NO_SELECTION_MESSAGE: &str = "No material is selected.";
 
-    fn scope(&self) -> &'static Scope {
-        &MATERIALS_SCOPE
+    fn about(&self) -> About {
+        About::new(&MATERIALS_SCOPE, "materials")
     }
 
     fn list(&self) -> Rows<Self> {
@@ -78,10 +78,6 @@ impl Listing<Instructor> for List {
             "the materials",
             |it: &material::Library| arrange(it, &Folds::default()),
         )
-    }
-
-    fn title(&self) -> String {
-        "materials".into()
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {

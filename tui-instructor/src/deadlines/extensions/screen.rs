@@ -6,11 +6,11 @@ use std::rc::Rc;
 use lectern_course::questions::format_span;
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::operation::Ticket;
 use lectern_tui_kit::render_context::RenderContext;
-use lectern_tui_kit::screen::{Confirm, Screen, Tone};
+use lectern_tui_kit::screen::{About, Confirm, Screen, Tone};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
@@ -53,18 +53,14 @@ impl Listing<Instructor> for List {
     const ROW_ACTIONS: &[Action] = &[OPEN, EDIT, DELETE];
     const NO_SELECTION_MESSAGE: &str = "No extension is selected.";
 
-    fn scope(&self) -> &'static Scope {
-        &EXTENSIONS_SCOPE
+    fn about(&self) -> About {
+        About::new(&EXTENSIONS_SCOPE, "extensions")
     }
 
     fn list(&self) -> Rows<Self> {
         let key = |it: &v1::Override| it.student.as_ref().map_or(&it.section, |student| &student.user_id).clone();
         let table = Table::new(columns(&self.outages), key, format!("No extensions yet. Press {ADD} to give one."));
         LiveTable::new(self.hw.request::<Extensions>(), table, "the extensions")
-    }
-
-    fn title(&self) -> String {
-        "extensions".into()
     }
 
     fn selection(&self, row: &Self::Row, list: Selection) -> Selection {

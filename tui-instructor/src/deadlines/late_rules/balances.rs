@@ -3,10 +3,10 @@
 use lectern_frontend::features::deadlines::late_rule::balances;
 use lectern_grading::late_rule::LATE_DAYS;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
-use lectern_tui_kit::screen::{Screen, Tone};
+use lectern_tui_kit::screen::{About, Screen, Tone};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::widgets::form::{Field, Form};
 use lectern_tui_kit::widgets::live_table::LiveTable;
@@ -39,8 +39,8 @@ impl Listing<Instructor> for List {
     const ROW_ACTIONS: &[Action] = &[OPEN, GIVE_UNITS];
     const NO_SELECTION_MESSAGE: &str = "No student is selected.";
 
-    fn scope(&self) -> &'static Scope {
-        &BALANCES_SCOPE
+    fn about(&self) -> About {
+        About::new(&BALANCES_SCOPE, "allowances")
     }
 
     fn list(&self) -> Rows<Self> {
@@ -53,10 +53,6 @@ impl Listing<Instructor> for List {
         LiveTable::with_rows(Allowances { course: self.course.clone() }, table, "the allowances", |(_, students)| {
             students.clone()
         })
-    }
-
-    fn title(&self) -> String {
-        "allowances".into()
     }
 
     fn selection(&self, row: &Self::Row, list: Selection) -> Selection {

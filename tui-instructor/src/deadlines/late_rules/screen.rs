@@ -1,9 +1,9 @@
 //! The list of a course's late rules.
 
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Confirm, Screen};
+use lectern_tui_kit::screen::{About, Confirm, Screen};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -38,8 +38,8 @@ impl Listing<Instructor> for List {
 
     const ROW_ACTIONS: &[Action] = &[OPEN, EDIT, DELETE];
 
-    fn scope(&self) -> &'static Scope {
-        &LATE_RULES_SCOPE
+    fn about(&self) -> About {
+        About::new(&LATE_RULES_SCOPE, "late rules")
     }
 
     fn list(&self) -> Rows<Self> {
@@ -59,10 +59,6 @@ impl Listing<Instructor> for List {
             };
             rules.owners().into_iter().map(row).collect()
         })
-    }
-
-    fn title(&self) -> String {
-        "late rules".into()
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {

@@ -2,11 +2,11 @@
 
 use jiff::tz::TimeZone;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::screen::{About, Screen};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};
 use lectern_tui_kit::widgets::live_table::LiveTable;
@@ -36,8 +36,8 @@ impl Listing<Instructor> for List {
 
     const NO_SELECTION_MESSAGE: &str = "No outage is selected.";
 
-    fn scope(&self) -> &'static Scope {
-        &OUTAGES_SCOPE
+    fn about(&self) -> About {
+        About::new(&OUTAGES_SCOPE, "outages")
     }
 
     fn list(&self) -> Rows<Self> {
@@ -55,10 +55,6 @@ impl Listing<Instructor> for List {
         {
             rows.table_mut().select_key(&outage.started_at_ms.to_string());
         }
-    }
-
-    fn title(&self) -> String {
-        "outages".into()
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {

@@ -4,11 +4,11 @@ use lectern_frontend::text::format::{parse_points, parse_signed_points, points};
 use lectern_proto::v1::change_grades_request::What;
 use lectern_proto::v1::grade_rule::How;
 use lectern_proto::v1::{self, PastGradeChange};
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::operation::Ticket;
-use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::screen::{About, Screen};
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -135,17 +135,13 @@ impl Listing<Instructor> for List {
 
     const NO_SELECTION_MESSAGE: &str = "There is nothing to undo.";
 
-    fn scope(&self) -> &'static Scope {
-        &CHANGES_SCOPE
+    fn about(&self) -> About {
+        About::new(&CHANGES_SCOPE, "changes")
     }
 
     fn list(&self) -> Rows<Self> {
         let table = Table::new(columns(), |it: &PastGradeChange| it.change_id.clone(), "No imports or curves yet.");
         LiveTable::new(PastChanges::of(&self.course), table, "the changes")
-    }
-
-    fn title(&self) -> String {
-        "changes".into()
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {

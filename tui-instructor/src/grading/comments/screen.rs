@@ -4,10 +4,10 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::operation::Ticket;
-use lectern_tui_kit::screen::Confirm;
+use lectern_tui_kit::screen::{About, Confirm};
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
@@ -57,8 +57,8 @@ impl Listing<Instructor> for Comments {
     const ROW_ACTIONS: &'static [Action] = &[OPEN, DELETE, SHARE];
     const NO_SELECTION_MESSAGE: &'static str = "No comment is selected.";
 
-    fn scope(&self) -> &'static Scope {
-        &COMMENTS_SCOPE
+    fn about(&self) -> About {
+        About::new(&COMMENTS_SCOPE, "comments")
     }
 
     fn list(&self) -> Rows<Self> {
@@ -76,10 +76,6 @@ impl Listing<Instructor> for Comments {
             Table::new(columns, |it: &v1::SavedComment| it.comment_id.clone(), empty),
             "the comments",
         )
-    }
-
-    fn title(&self) -> String {
-        "comments".into()
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {

@@ -1,10 +1,10 @@
 //! Lists an assignment's graders and their progress, and assigns students to graders.
 
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::Action;
 use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::Tone;
+use lectern_tui_kit::screen::{About, Tone};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 use lectern_tui_kit::widgets::live_table::LiveTable;
@@ -30,8 +30,8 @@ impl Listing<Instructor> for Graders {
 
     const ROW_ACTIONS: &'static [Action] = &[];
 
-    fn scope(&self) -> &'static Scope {
-        &GRADERS_SCOPE
+    fn about(&self) -> About {
+        About::new(&GRADERS_SCOPE, "graders")
     }
 
     fn list(&self) -> Rows<Self> {
@@ -43,10 +43,6 @@ impl Listing<Instructor> for Graders {
             "the graders",
             |progress: &v1::GetGradingProgressResponse| progress.graders.clone(),
         )
-    }
-
-    fn title(&self) -> String {
-        "graders".into()
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {

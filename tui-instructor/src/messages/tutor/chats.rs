@@ -1,9 +1,9 @@
 //! The list of the chats in which students asked the same question.
 
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
-use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::screen::{About, Screen};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen};
 use lectern_tui_kit::widgets::live_table::LiveTable;
@@ -34,8 +34,8 @@ impl Listing<Instructor> for List {
     const ROW_ACTIONS: &[Action] = &[OPEN, MESSAGE_LIST];
     const NO_SELECTION_MESSAGE: &str = "No chat is selected.";
 
-    fn scope(&self) -> &'static Scope {
-        &CHATS_SCOPE
+    fn about(&self) -> About {
+        About::new(&CHATS_SCOPE, "chats")
     }
 
     fn list(&self) -> Rows<Self> {
@@ -51,10 +51,6 @@ impl Listing<Instructor> for List {
 
         let question = self.question.clone();
         LiveTable::with_rows(self.query.clone(), table, "the chats", move |found| chats_about(&question, found))
-    }
-
-    fn title(&self) -> String {
-        "chats".into()
     }
 
     fn selection(&self, chat: &v1::Thread, list: Selection) -> Selection {

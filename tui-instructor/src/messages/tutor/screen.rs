@@ -1,9 +1,9 @@
 //! The list of what a class is stuck on: topics, failed tests, and the questions that no page answers.
 
 use lectern_frontend::session::args::AssignmentRef;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
-use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::screen::{About, Screen};
 use lectern_tui_kit::shared::discussion::{Role, ThreadScreen, WriteScreen};
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::Table;
@@ -36,17 +36,13 @@ impl Listing<Instructor> for List {
     type Row = Row;
     type Query = Difficulties;
 
-    fn scope(&self) -> &'static Scope {
-        &STUCK_SCOPE
+    fn about(&self) -> About {
+        About::new(&STUCK_SCOPE, "stuck")
     }
 
     fn list(&self) -> Rows<Self> {
         let table = Table::new(columns(), |row: &Row| format!("{} {}", row.kind(), row.subject()), NOBODY_STUCK);
         LiveTable::with_rows(self.query(), table, "the class's difficulties", Row::all)
-    }
-
-    fn title(&self) -> String {
-        "stuck".into()
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {

@@ -6,11 +6,11 @@ use std::rc::Rc;
 use lectern_frontend::features::account::revoked_note;
 use lectern_frontend::text::zone;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::Action;
 use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Confirm, KitWork, Screen, Tone, Unsaved};
+use lectern_tui_kit::screen::{About, Confirm, KitWork, Screen, Tone, Unsaved};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 use lectern_tui_kit::widgets::live_table::LiveTable;
@@ -47,18 +47,14 @@ impl Listing<Instructor> for List {
     const ROW_ACTIONS: &[Action] = &[REVOKE_CODE];
     const NO_SELECTION_MESSAGE: &str = "No active code is selected.";
 
-    fn scope(&self) -> &'static Scope {
-        &JOIN_CODES_SCOPE
+    fn about(&self) -> About {
+        About::new(&JOIN_CODES_SCOPE, "join codes")
     }
 
     fn list(&self) -> Rows<Self> {
         let empty = format!("No join codes yet. Press {ADD} to add one.");
         let table = Table::new(columns(), |code: &v1::JoinCode| code.number.to_string(), empty);
         LiveTable::new(JoinCodes::of(&self.course), table, "the join codes")
-    }
-
-    fn title(&self) -> String {
-        "join codes".into()
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {

@@ -1,10 +1,10 @@
 //! A course's roster.
 
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::render_context::RenderContext;
-use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::screen::{About, Screen};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::preview::Preview;
@@ -36,8 +36,8 @@ impl Listing<Instructor> for List {
     const ROW_ACTIONS: &[Action] = &[OPEN, ROLE, REMOVE];
     const NO_SELECTION_MESSAGE: &str = "No person is selected.";
 
-    fn scope(&self) -> &'static Scope {
-        &PEOPLE_SCOPE
+    fn about(&self) -> About {
+        About::new(&PEOPLE_SCOPE, "people")
     }
 
     fn list(&self) -> Rows<Self> {
@@ -49,10 +49,6 @@ impl Listing<Instructor> for List {
             table.extra_filter_text(|it| format!("{}\n{}", labels::username(it.person.as_ref()), it.sis_user_id)),
             "the people",
         )
-    }
-
-    fn title(&self) -> String {
-        "people".into()
     }
 
     fn selection(&self, row: &Self::Row, list: Selection) -> Selection {

@@ -2,10 +2,10 @@
 
 use lectern_frontend::features::courses::team::members;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Confirm, Screen};
+use lectern_tui_kit::screen::{About, Confirm, Screen};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -35,18 +35,14 @@ impl Listing<Instructor> for SetList {
     const ROW_ACTIONS: &[Action] = &[OPEN, EDIT, DELETE];
     const NO_SELECTION_MESSAGE: &str = "No team set is selected.";
 
-    fn scope(&self) -> &'static Scope {
-        &TEAM_SETS_SCOPE
+    fn about(&self) -> About {
+        About::new(&TEAM_SETS_SCOPE, "teams")
     }
 
     fn list(&self) -> Rows<Self> {
         let empty = format!("No teams yet. Press {ADD} to add a team set, then choose it in an assignment.");
         let table = Table::new(set_columns(), |set: &v1::TeamSet| set.name.clone(), empty);
         LiveTable::new(TeamSets::of(&self.course), table, "the teams")
-    }
-
-    fn title(&self) -> String {
-        "teams".into()
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {
@@ -108,8 +104,8 @@ impl Listing<Instructor> for TeamList {
     const ROW_ACTIONS: &[Action] = &[OPEN, EDIT, DELETE];
     const NO_SELECTION_MESSAGE: &str = "No team is selected.";
 
-    fn scope(&self) -> &'static Scope {
-        &TEAMS_SCOPE
+    fn about(&self) -> About {
+        About::new(&TEAMS_SCOPE, &self.teams.team_set)
     }
 
     fn list(&self) -> Rows<Self> {
@@ -122,10 +118,6 @@ impl Listing<Instructor> for TeamList {
         ];
         let table = Table::new(columns, |team: &v1::Team| team.team_id.clone(), empty);
         LiveTable::with_rows(Overview(self.teams.clone()), table, "the teams", |(teams, _)| teams.clone())
-    }
-
-    fn title(&self) -> String {
-        self.teams.team_set.clone()
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {

@@ -1,10 +1,10 @@
 //! The list of a course's topics, starting with those that students find hardest.
 
 use lectern_proto::v1::TopicStanding;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::render_context::RenderContext;
-use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::screen::{About, Screen};
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::{Line, Span};
@@ -28,17 +28,13 @@ impl Listing<Instructor> for List {
     type Row = TopicStanding;
     type Query = Topics;
 
-    fn scope(&self) -> &'static Scope {
-        &TOPICS_SCOPE
+    fn about(&self) -> About {
+        About::new(&TOPICS_SCOPE, "topics")
     }
 
     fn list(&self) -> Rows<Self> {
         let table = Table::new(columns(), |it: &TopicStanding| it.topic.clone(), NO_TOPICS);
         LiveTable::new(Topics::of(&self.course), table, "the topics")
-    }
-
-    fn title(&self) -> String {
-        "topics".into()
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {

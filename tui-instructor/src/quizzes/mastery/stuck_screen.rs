@@ -1,9 +1,9 @@
 //! The list of the students who are stuck on a topic.
 
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::screen::{About, Screen};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -38,18 +38,14 @@ impl Listing<Instructor> for List {
     const ROW_ACTIONS: &[Action] = &[OPEN, MESSAGE_LIST, STUDENT_PAGE, SELECT_ROW];
     const NO_SELECTION_MESSAGE: &str = "No student is selected.";
 
-    fn scope(&self) -> &'static Scope {
-        &STUCK_STUDENTS_SCOPE
+    fn about(&self) -> About {
+        About::new(&STUCK_STUDENTS_SCOPE, "students")
     }
 
     fn list(&self) -> Rows<Self> {
         let username = |it: &StuckStudent| it.person.username.clone();
         let table = Table::new(columns(), username, "Nobody struggles with this topic.").extra_filter_text(username);
         LiveTable::new(self.query.clone(), table, "the students")
-    }
-
-    fn title(&self) -> String {
-        "students".into()
     }
 
     fn selection(&self, row: &StuckStudent, list: Selection) -> Selection {

@@ -3,9 +3,9 @@
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1::{self, EventKind};
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
-use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::screen::{About, Screen};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
@@ -51,8 +51,8 @@ impl Listing<Instructor> for List {
     type Row = v1::DifficultTest;
     type Query = FailedTests;
 
-    fn scope(&self) -> &'static Scope {
-        &FAILED_TESTS_SCOPE
+    fn about(&self) -> About {
+        About::new(&FAILED_TESTS_SCOPE, format!("{}/failed tests", self.0))
     }
 
     fn list(&self) -> Rows<Self> {
@@ -66,10 +66,6 @@ impl Listing<Instructor> for List {
         ];
         let table = Table::new(columns, |it: &Row| it.name.clone(), "No common failures.");
         LiveTable::new(FailedTests(self.0.clone()), table, "the tests")
-    }
-
-    fn title(&self) -> String {
-        format!("{}/failed tests", self.0)
     }
 
     fn selection(&self, _row: &Self::Row, _list: Selection) -> Selection {

@@ -1,9 +1,9 @@
 //! The list of the students who fail a test.
 
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::screen::{About, Screen};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
@@ -52,18 +52,14 @@ impl Listing<Instructor> for List {
     const ROW_ACTIONS: &[Action] = &[OPEN, MESSAGE_LIST, ANSWER_TEST, SELECT_ROW, STUDENT_PAGE];
     const NO_SELECTION_MESSAGE: &str = "No student is selected.";
 
-    fn scope(&self) -> &'static Scope {
-        &FAILING_SCOPE
+    fn about(&self) -> About {
+        About::new(&FAILING_SCOPE, "failing")
     }
 
     fn list(&self) -> Rows<Self> {
         let username = |it: &FailingStudent| labels::username(it.person.as_ref());
         let table = Table::new(columns(), username, "Nobody fails this test.").extra_filter_text(username);
         LiveTable::with_rows(self.query.clone(), table, "the results", |found: &Failures| found.students.clone())
-    }
-
-    fn title(&self) -> String {
-        "failing".into()
     }
 
     fn selection(&self, row: &FailingStudent, _list: Selection) -> Selection {

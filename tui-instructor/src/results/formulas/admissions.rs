@@ -2,8 +2,9 @@
 
 use lectern_frontend::features::grading::course_grade;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::Listing;
+use lectern_tui_kit::screen::About;
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::preview::Preview;
@@ -37,8 +38,8 @@ impl Listing<Instructor> for Admissions {
 
     const NO_SELECTION_MESSAGE: &'static str = "No student is selected.";
 
-    fn scope(&self) -> &'static Scope {
-        &ADMISSIONS_SCOPE
+    fn about(&self) -> About {
+        About::new(&ADMISSIONS_SCOPE, "admission")
     }
 
     fn list(&self) -> Rows<Self> {
@@ -55,10 +56,6 @@ impl Listing<Instructor> for Admissions {
             Table::new(columns, key, "This course has no students yet."),
             "the admission list",
         )
-    }
-
-    fn title(&self) -> String {
-        "admission".into()
     }
 
     fn selection(&self, row: &Self::Row, _list: Selection) -> Selection {

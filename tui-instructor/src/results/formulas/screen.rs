@@ -6,12 +6,12 @@ use lectern_frontend::text::format::parse_points;
 use lectern_grading::formula::{self, templates};
 use lectern_grading::results;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::form_screen::FieldError;
 use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::operation::Ticket;
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::Confirm;
+use lectern_tui_kit::screen::{About, Confirm};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form, Kind};
 use lectern_tui_kit::widgets::live_table::LiveTable;
@@ -60,8 +60,8 @@ impl Listing<Instructor> for Formulas {
     const ROW_ACTIONS: &[Action] = &[OPEN, EDIT, DELETE];
     const NO_SELECTION_MESSAGE: &'static str = "No formula is selected.";
 
-    fn scope(&self) -> &'static Scope {
-        &FORMULAS_SCOPE
+    fn about(&self) -> About {
+        About::new(&FORMULAS_SCOPE, "formulas")
     }
 
     fn list(&self) -> Rows<Self> {
@@ -77,10 +77,6 @@ impl Listing<Instructor> for Formulas {
         let empty = format!("No formulas yet. Press {ADD} to add a column, or {RESULT_TABLE} to write a result table.");
         let table = Table::new(columns, move |rule: &Rule| format!("{} {}", kind(rule), rule.name), empty);
         LiveTable::with_rows(Policy::of(&self.course), table, "the formulas", rules)
-    }
-
-    fn title(&self) -> String {
-        "formulas".into()
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {

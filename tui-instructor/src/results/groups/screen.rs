@@ -1,10 +1,10 @@
 //! Shows a course's assignment groups with their weights and drop rules, and the grading scheme.
 
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::Confirm;
+use lectern_tui_kit::screen::{About, Confirm};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -29,18 +29,14 @@ impl Listing<Instructor> for Groups {
     const ROW_ACTIONS: &[Action] = &[OPEN, EDIT, DELETE];
     const NO_SELECTION_MESSAGE: &'static str = "No group is selected.";
 
-    fn scope(&self) -> &'static Scope {
-        &GROUPS_SCOPE
+    fn about(&self) -> About {
+        About::new(&GROUPS_SCOPE, "weights")
     }
 
     fn list(&self) -> Rows<Self> {
         let empty = format!("No groups yet. Press {ADD} to add one.");
         let table = Table::new(columns(), |it: &v1::AssignmentGroup| it.slug.clone(), empty);
         LiveTable::with_rows(Policy::of(&self.course), table, "the groups", |response| response.groups.clone())
-    }
-
-    fn title(&self) -> String {
-        "weights".into()
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {

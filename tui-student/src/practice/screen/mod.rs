@@ -10,11 +10,11 @@ use lectern_frontend::features::quizzes::practice::{describe_coursework, describ
 use lectern_frontend::features::quizzes::rounds::{Topic, topic_name};
 use lectern_proto::v1;
 use lectern_proto::v1::ExplanationStyle;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::operation::Ticket;
 use lectern_tui_kit::render_context::{Canvas, is_short};
-use lectern_tui_kit::screen::{Cx, Tone};
+use lectern_tui_kit::screen::{About, Cx, Tone};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -61,16 +61,12 @@ impl Listing<Student> for Mastery {
 
     const NO_SELECTION_MESSAGE: &'static str = "No topics yet.";
 
-    fn scope(&self) -> &'static Scope {
-        &MASTERY_SCOPE
+    fn about(&self) -> About {
+        About::new(&MASTERY_SCOPE, "practice")
     }
 
     fn list(&self) -> Rows<Self> {
         LiveTable::new(Plan(self.course.clone()), table(), "your progress")
-    }
-
-    fn title(&self) -> String {
-        "practice".into()
     }
 
     fn opened(&mut self, cx: &mut Cx<'_, Student>) {

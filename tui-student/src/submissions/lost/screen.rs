@@ -1,10 +1,10 @@
 //! The screen that lists the work that a restore has lost, and says what to send to the staff.
 
-use lectern_tui_kit::action::{Action, Scope};
+use lectern_tui_kit::action::Action;
 use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::previews::PreviewCx;
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{Cx, KitWork, Tone};
+use lectern_tui_kit::screen::{About, Cx, KitWork, Tone};
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::preview::Preview;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -28,17 +28,13 @@ impl Listing<Student> for LostListing {
     const ROW_ACTIONS: &'static [Action] = &[COPY_RECEIPT_PATH];
     const NO_SELECTION_MESSAGE: &'static str = NOTHING_LOST;
 
-    fn scope(&self) -> &'static Scope {
-        &LOST_SCOPE
+    fn about(&self) -> About {
+        About::new(&LOST_SCOPE, "lost work")
     }
 
     fn list(&self) -> Rows<Self> {
         let table = Table::new(columns(), |work: &Lost| work.receipt.display().to_string(), NOTHING_LOST);
         LiveTable::new(LostWork, table, "your receipts")
-    }
-
-    fn title(&self) -> String {
-        "lost work".into()
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {

@@ -1,14 +1,14 @@
 //! The outbox screen. It lists work that is queued on this machine and not submitted yet. The student can send the work
 //! now or withdraw it.
 
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::operation::Job;
 use lectern_tui_kit::previews::PreviewCx;
 use lectern_tui_kit::program::Program;
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::RenderContext;
-use lectern_tui_kit::screen::{Confirm, Cx, Tone};
+use lectern_tui_kit::screen::{About, Confirm, Cx, Tone};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
@@ -47,16 +47,12 @@ impl Listing<Student> for OutboxListing {
     const ROW_ACTIONS: &'static [Action] = &[OPEN, SEND_NOW, WITHDRAW_QUEUED];
     const NO_SELECTION_MESSAGE: &'static str = "Nothing is queued.";
 
-    fn scope(&self) -> &'static Scope {
-        &OUTBOX_SCOPE
+    fn about(&self) -> About {
+        About::new(&OUTBOX_SCOPE, "outbox")
     }
 
     fn list(&self) -> Rows<Self> {
         LiveTable::new(OutboxItems(self.username.clone()), table(), "the outbox")
-    }
-
-    fn title(&self) -> String {
-        "outbox".into()
     }
 
     fn selection(&self, row: &Self::Row, _list: Selection) -> Selection {

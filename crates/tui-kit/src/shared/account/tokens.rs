@@ -5,10 +5,10 @@ use lectern_proto::v1;
 use ratatui::text::Line;
 
 use super::{REVOKE, TOKENS_SCOPE};
-use crate::action::{Action, Scope};
+use crate::action::Action;
 use crate::list_screen::{Listing, Rows};
 use crate::operation::{Job, Ticket};
-use crate::screen::{Confirm, Cx};
+use crate::screen::{About, Confirm, Cx};
 use crate::shared::SharedScreens;
 use crate::widgets::live_table::LiveTable;
 use crate::widgets::table::{Column, Table, Width};
@@ -26,17 +26,13 @@ impl<P: SharedScreens> Listing<P> for Tokens {
     const ROW_ACTIONS: &'static [Action] = &[REVOKE];
     const NO_SELECTION_MESSAGE: &'static str = "There is no token.";
 
-    fn scope(&self) -> &'static Scope {
-        &TOKENS_SCOPE
+    fn about(&self) -> About {
+        About::new(&TOKENS_SCOPE, "tokens")
     }
 
     fn list(&self) -> Rows<P, Self> {
         let table = Table::new(columns(), |token: &v1::Token| token.token_id.clone(), "There are no tokens.");
         LiveTable::new(TokenList::default(), table, "your tokens")
-    }
-
-    fn title(&self) -> String {
-        "tokens".into()
     }
 
     fn heading(&self, _rows: &Rows<P, Self>) -> String {

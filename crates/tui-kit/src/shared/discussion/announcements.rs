@@ -72,18 +72,14 @@ impl<P: SharedScreens> Listing<P> for Announcements {
     const ROW_ACTIONS: &'static [Action] = &[OPEN, EDIT, DELETE];
     const NO_SELECTION_MESSAGE: &'static str = "No announcement is selected.";
 
-    fn scope(&self) -> &'static Scope {
-        self.scope
+    fn about(&self) -> About {
+        About::new(self.scope, "announcements")
     }
 
     fn list(&self) -> Rows<P, Self> {
         let key = |it: &v1::Announcement| it.announcement_id.clone();
         let table = Table::new(columns(), key, "No announcements yet.").row_style(row_style);
         LiveTable::new(AnnouncementList { course: self.course.clone(), limit: usize::MAX }, table, "the announcements")
-    }
-
-    fn title(&self) -> String {
-        "announcements".into()
     }
 
     fn heading(&self, _rows: &Rows<P, Self>) -> String {

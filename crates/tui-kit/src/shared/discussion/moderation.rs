@@ -6,11 +6,11 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 use super::{Conversation, MODERATION_SCOPE};
-use crate::action::{Action, Group, Scope};
+use crate::action::{Action, Group};
 use crate::list_screen::{Listing, Rows};
 use crate::operation::{Job, Ticket};
 use crate::render_context::RenderContext;
-use crate::screen::{Confirm, Cx};
+use crate::screen::{About, Confirm, Cx};
 use crate::shared::SharedScreens;
 use crate::text;
 use crate::widgets::live_table::LiveTable;
@@ -101,8 +101,8 @@ impl<P: SharedScreens> Listing<P> for Moderation {
     const ROW_ACTIONS: &'static [Action] = &[HIDE];
     const NO_SELECTION_MESSAGE: &'static str = "No message is selected.";
 
-    fn scope(&self) -> &'static Scope {
-        &MODERATION_SCOPE
+    fn about(&self) -> About {
+        About::new(&MODERATION_SCOPE, "moderate")
     }
 
     fn list(&self) -> Rows<P, Self> {
@@ -111,10 +111,6 @@ impl<P: SharedScreens> Listing<P> for Moderation {
         LiveTable::with_rows(ThreadMessages::of(self.thread()), table, "the thread", |it: &Conversation| {
             it.messages.clone()
         })
-    }
-
-    fn title(&self) -> String {
-        "moderate".into()
     }
 
     fn heading(&self, _rows: &Rows<P, Self>) -> String {

@@ -9,7 +9,7 @@ use super::{Role, ThreadScreen, WriteScreen, labels};
 use crate::action::{Action, Group, OPEN, Scope};
 use crate::list_screen::{Listing, Rows};
 use crate::render_context::RenderContext;
-use crate::screen::Cx;
+use crate::screen::{About, Cx};
 use crate::shared::SharedScreens;
 use crate::widgets::live_table::LiveTable;
 use crate::widgets::table::{Column, Table, Width};
@@ -84,8 +84,8 @@ impl<P: SharedScreens> Listing<P> for Threads {
 
     const NO_SELECTION_MESSAGE: &'static str = "No thread is selected.";
 
-    fn scope(&self) -> &'static Scope {
-        self.scope
+    fn about(&self) -> About {
+        About::new(self.scope, "threads")
     }
 
     fn list(&self) -> Rows<P, Self> {
@@ -95,10 +95,6 @@ impl<P: SharedScreens> Listing<P> for Threads {
             LiveTable::new(query, Table::new(columns(), key, no_questions()).row_style(row_style), "the threads");
         self.filter(&mut rows);
         rows
-    }
-
-    fn title(&self) -> String {
-        "threads".into()
     }
 
     fn heading(&self, _rows: &Rows<P, Self>) -> String {

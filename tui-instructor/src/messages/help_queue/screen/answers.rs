@@ -1,9 +1,9 @@
 //! The list of an assignment's failing tests and their answers.
 
 use lectern_frontend::session::args::AssignmentRef;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
-use lectern_tui_kit::screen::{Confirm, Screen};
+use lectern_tui_kit::screen::{About, Confirm, Screen};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -30,8 +30,8 @@ impl Listing<Instructor> for List {
     const ROW_ACTIONS: &[Action] = &[OPEN, EDIT_ANSWER, DELETE_ANSWER];
     const NO_SELECTION_MESSAGE: &str = "No test is selected.";
 
-    fn scope(&self) -> &'static Scope {
-        &ANSWERS_SCOPE
+    fn about(&self) -> About {
+        About::new(&ANSWERS_SCOPE, format!("{}/answers", self.0))
     }
 
     fn list(&self) -> Rows<Self> {
@@ -44,10 +44,6 @@ impl Listing<Instructor> for List {
         ];
         let table = Table::new(columns, |test: &Row| test.name.clone(), "No test has failed yet.");
         LiveTable::new(AnswerableTests(self.0.clone()), table, "the answers")
-    }
-
-    fn title(&self) -> String {
-        format!("{}/answers", self.0)
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {

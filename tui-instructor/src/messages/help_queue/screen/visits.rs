@@ -2,10 +2,10 @@
 
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1;
-use lectern_tui_kit::action::{Action, OPEN, Scope};
+use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::screen::{About, Screen};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -31,8 +31,8 @@ impl Listing<Instructor> for List {
     type Row = v1::TestCounts;
     type Query = Visits;
 
-    fn scope(&self) -> &'static Scope {
-        &VISITS_SCOPE
+    fn about(&self) -> About {
+        About::new(&VISITS_SCOPE, "statistics")
     }
 
     fn list(&self) -> Rows<Self> {
@@ -40,10 +40,6 @@ impl Listing<Instructor> for List {
         let table = Table::new(columns(), key, "Nobody has come with a failing test yet.");
         let tests = |visits: &v1::GetHelpStatisticsResponse| visits.tests.clone();
         LiveTable::with_rows(Visits { course: self.0.clone(), days: 0 }, table, "the statistics", tests)
-    }
-
-    fn title(&self) -> String {
-        "statistics".into()
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {
