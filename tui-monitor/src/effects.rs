@@ -27,7 +27,7 @@ const STATUS_TIMEOUT: Duration = Duration::from_secs(2);
 const NEWEST_EVENTS: u16 = 16;
 
 /// The full-screen monitor, which `lectern_tui_kit` runs as a `Program`.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Monitor;
 
 /// What effects need.

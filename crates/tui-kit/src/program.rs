@@ -36,7 +36,7 @@ pub enum Outbox {
 }
 
 /// A full-screen terminal program. Defines the program's shared state and how its effects are performed.
-pub trait Program: Debug + Sized + 'static {
+pub trait Program: Clone + Debug + Sized + 'static {
     /// The state that all screens share, such as the signed-in user and cached data.
     type Model: 'static;
     /// Background work that is more than an [operation](crate::operation): a stream, a timer, or a step of a state
@@ -244,24 +244,13 @@ pub enum KitAnswer {
 }
 
 /// A handle through which an effect sends messages to the screen or model that requested it.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Reply<P: Program> {
     to: Option<ScreenId>,
     request: RequestId,
     feed: Feed<P>,
     /// Set to true when the screen that requested the write is closed.
     screen_closed: Arc<AtomicBool>,
-}
-
-impl<P: Program> Clone for Reply<P> {
-    fn clone(&self) -> Self {
-        Self {
-            to: self.to,
-            request: self.request,
-            feed: self.feed.clone(),
-            screen_closed: Arc::clone(&self.screen_closed),
-        }
-    }
 }
 
 /// The delay before retrying a write that failed with a transient error.
@@ -332,15 +321,9 @@ impl<P: Program> Observer for Reply<P> {
 }
 
 /// The sending end of the queue from background tasks to the event loop.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Feed<P: Program> {
     sender: mpsc::Sender<Incoming<P>>,
-}
-
-impl<P: Program> Clone for Feed<P> {
-    fn clone(&self) -> Self {
-        Self { sender: self.sender.clone() }
-    }
 }
 
 /// The capacity of the queue. Senders wait when it is full.

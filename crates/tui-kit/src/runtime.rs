@@ -404,7 +404,7 @@ mod tests {
     const SCOPE: Scope = Scope { name: "letters", title: "Letters", groups: &[] };
 
     /// A test program that counts how many typed letters have been saved.
-    #[derive(Debug)]
+    #[derive(Clone, Debug)]
     struct Typist;
 
     impl Program for Typist {

@@ -143,7 +143,7 @@ mod tests {
     use crate::screen::Cx;
 
     /// A test program whose changes fail until the cluster is available again.
-    #[derive(Debug)]
+    #[derive(Clone, Debug)]
     struct TestProgram;
 
     impl Program for TestProgram {

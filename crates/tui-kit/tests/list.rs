@@ -27,7 +27,7 @@ use ratatui::text::Line;
 
 const SCOPE: Scope = Scope { name: "people", title: "People", groups: &[&LIST] };
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct People;
 
 #[derive(Clone, Debug)]

@@ -28,7 +28,7 @@ const EDITOR: Group = Group { name: "editor", title: "Editor", actions: &[SAVE] 
 const LIST_SCOPE: Scope = Scope { name: "notes", title: "Notes", groups: &[&NOTES, &LIST] };
 const EDITOR_SCOPE: Scope = Scope { name: "editor", title: "A note", groups: &[&EDITOR] };
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct Notes;
 
 #[derive(Debug, PartialEq)]

@@ -37,7 +37,7 @@ const PANIC: Action = Action::new("panic", &["!"], "panic", "Come to a defect.")
 const GROUP: Group = Group { name: "tryout", title: "Tryout", actions: &[WRITE, EDIT, COUNT, PANIC] };
 const SCOPE: Scope = Scope { name: "tryout", title: "Tryout", groups: &[&GROUP] };
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct Tryout;
 
 /// An empty type for effects and messages, because this program has none.

@@ -33,7 +33,7 @@ use crate::requests::screen::Filter;
 use crate::rule_change::screen::ConsentScreen;
 
 /// The full-screen program for instructors, teaching assistants and administrators.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub enum Instructor {}
 
 /// The context passed to this program's screens.

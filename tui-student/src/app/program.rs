@@ -38,7 +38,7 @@ use crate::ui::keys::{CHAT, TESTS};
 use crate::ui::{labels, show_failure};
 
 /// The full-screen student program.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Student;
 
 impl Program for Student {

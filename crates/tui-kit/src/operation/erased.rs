@@ -56,6 +56,7 @@ impl<C: Change> Erased for Writing<C> {
 }
 
 /// A query or a change that a screen has started.
+#[derive(Clone)]
 pub struct Operation<P: Program> {
     erased: Rc<dyn Erased>,
     is_change: bool,
@@ -101,12 +102,6 @@ impl<P: Program> Operation<P> {
             self.erased.run(&session).await
         };
         reply.retry_if_closed(attempt).await
-    }
-}
-
-impl<P: Program> Clone for Operation<P> {
-    fn clone(&self) -> Self {
-        Self { erased: Rc::clone(&self.erased), memory: self.memory.clone(), ..*self }
     }
 }
 

@@ -13,6 +13,7 @@ use crate::subject::Subject;
 use crate::widgets::{Outcome, Part};
 
 /// Something that happened to a screen.
+#[derive(Clone)]
 pub enum Event<'a, P: Program> {
     /// The screen has been pushed onto the stack, or shown as a child for the first time.
     Opened,
@@ -46,28 +47,6 @@ pub enum Event<'a, P: Program> {
     Beside(Option<&'a Subject>),
     /// Tells a banner which screen is on top, after every input.
     Above(&'static Scope),
-}
-
-impl<P: Program> Clone for Event<'_, P> {
-    fn clone(&self) -> Self {
-        match self {
-            Self::Opened => Self::Opened,
-            Self::Resumed => Self::Resumed,
-            Self::Closing => Self::Closing,
-            Self::Answered => Self::Answered,
-            Self::Saved => Self::Saved,
-            Self::Confirmed(request) => Self::Confirmed(*request),
-            Self::Received(request, message) => Self::Received(*request, message.clone()),
-            Self::Kit(request, answer) => Self::Kit(*request, answer.clone()),
-            Self::Changed(change) => Self::Changed(change),
-            Self::ModelChanged => Self::ModelChanged,
-            Self::Woke => Self::Woke,
-            Self::Quit => Self::Quit,
-            Self::Terminating => Self::Terminating,
-            Self::Beside(subject) => Self::Beside(*subject),
-            Self::Above(scope) => Self::Above(scope),
-        }
-    }
 }
 
 /// Input from the user that is no action.
