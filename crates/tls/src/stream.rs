@@ -101,7 +101,7 @@ pub struct ClientStream {
 
 impl std::fmt::Debug for ClientStream {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("CallerStream").field("secure", &self.secure).finish_non_exhaustive()
+        f.debug_struct("ClientStream").field("secure", &self.secure).finish_non_exhaustive()
     }
 }
 
