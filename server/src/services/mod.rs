@@ -61,7 +61,6 @@ pub(crate) use errors::reasons;
 use forward::Forwarder;
 use hold::HeldCalls;
 pub use serve::{ServeError, ServeOptions, serve};
-use sign_in::authenticator::{Authenticator, PasswordAuthenticator};
 use sign_in::delegation_tokens::DelegationTokens;
 use sign_in::directory::ThrottledDirectory;
 use sign_in::login_throttle::LoginThrottle;
@@ -111,7 +110,6 @@ pub(crate) struct Inner {
     forwarding_key: ForwardingKey,
     operators: Prover,
     pub(crate) delegation_tokens: DelegationTokens,
-    authenticator: Box<dyn Authenticator>,
     /// The institution's LDAP directory, if it is used for sign-in.
     directory: Option<ThrottledDirectory>,
     single_sign_on: Option<SingleSignOn>,
@@ -156,8 +154,6 @@ impl Api {
         providers: Providers,
         stopping: Receiver<bool>,
     ) -> Result<Self, ServeError> {
-        let passwords = Passwords::default();
-        let authenticator = Box::new(PasswordAuthenticator { node: node.clone(), passwords: passwords.clone() });
         let forwarding_key = ForwardingKey::new(node.keys().forwarding_key());
         // Queue only as many chunks as the node accepts in one second. A client that has to wait for two seconds
         // assumes that the leader has failed.
@@ -172,9 +168,8 @@ impl Api {
             single_sign_on: providers.open_id.map(|provider| SingleSignOn::new(provider, node.keys())),
             forwarder: Forwarder::new(node.tls().cloned()),
             node,
-            authenticator,
             directory: providers.directory.map(ThrottledDirectory::new),
-            passwords,
+            passwords: Passwords::default(),
             login_throttle: Mutex::default(),
             sign_in_queue: SignInQueue::default(),
             sign_ins_per_address: KeyedQuota::new("sign-ins from your address", MAX_GUESSES_PER_ADDRESS),

@@ -84,7 +84,15 @@ impl Api {
         &self,
         query: impl FnOnce(&dyn Store, i64) -> lectern_lms::Result<T> + Send + 'static,
     ) -> Result<T, Status> {
-        read_unauthenticated(&self.node, query).await
+        // Until the first leader has created the first administrator, report "no leader" instead of "no such user".
+        let if_bootstrapped = move |store: &dyn Store, now_ms: i64| {
+            if lectern_lms::lookup::cluster(store)?.cluster_id.is_empty() {
+                return Ok(None);
+            }
+            query(store, now_ms).map(Some)
+        };
+        let answer = into_grpc_result(&self.node, self.node.read(if_bootstrapped).await)?;
+        answer.ok_or_else(|| errors::from_node(&NodeError::NoLeader))
     }
 
     /// Runs `query` on local state, as the token's owner. Use this only if a linearizable read has already confirmed
@@ -100,21 +108,6 @@ impl Api {
         self.record_accesses(accessed);
         Ok(answer)
     }
-}
-
-/// Runs a linearizable query on `node` without authenticating a user.
-pub(super) async fn read_unauthenticated<T: Send + 'static>(
-    node: &Node,
-    query: impl FnOnce(&dyn Store, i64) -> lectern_lms::Result<T> + Send + 'static,
-) -> Result<T, Status> {
-    // Until the first leader has created the first administrator, report "no leader" instead of "no such user".
-    let if_bootstrapped = move |store: &dyn Store, now_ms: i64| {
-        if lectern_lms::lookup::cluster(store)?.cluster_id.is_empty() {
-            return Ok(None);
-        }
-        query(store, now_ms).map(Some)
-    };
-    into_grpc_result(node, node.read(if_bootstrapped).await)?.ok_or_else(|| errors::from_node(&NodeError::NoLeader))
 }
 
 /// A query result, plus a record of which students' work the query read. Boxed because the value is moved several

@@ -15,7 +15,6 @@ use prost::Message as _;
 use subtle::ConstantTimeEq as _;
 use tonic::{Request, Response, Status};
 
-use super::authenticator::Identity;
 use super::passwords;
 use super::secrets::{self, Secret};
 use crate::limits::{KeyedQuota, QuotaSlots, Turn, network};
@@ -28,6 +27,14 @@ pub(in crate::services) const SIGN_IN_LIFETIME_MS: i64 = 90 * DAY_MS;
 const DEFAULT_TOKEN_DAYS: u32 = 90;
 const MAX_TOKEN_DAYS: u32 = 365;
 const MAX_LABEL_CHARS: usize = 80;
+
+/// An authenticated user.
+struct Identity {
+    user_id: String,
+    /// The version of the password that was verified. The state machine refuses the command if the password has changed
+    /// since the verification.
+    password_version: u64,
+}
 
 /// The gRPC methods.
 impl Api {
@@ -68,7 +75,7 @@ impl Api {
     ) -> Result<v1::SignInResponse, Status> {
         let label = device_label(&request.device_label)?;
         let (turn, guess) = self.begin_guess(caller, &request.username)?;
-        let result = self.authenticator.authenticate(&request.username, request.password.clone()).await;
+        let result = self.authenticate(&request.username, request.password.clone()).await;
         // A slow directory must not hold up the queue.
         drop(turn);
 
@@ -78,6 +85,22 @@ impl Api {
         }
         let identity = guess.finish(result)?.ok_or_else(|| self.bad_credentials())?;
         self.issue_sign_in_token(caller, identity, label).await
+    }
+
+    /// Verifies a password against the argon2id hash in the replicated state. Returns `None` if the credentials are
+    /// wrong. Neither the result nor the timing reveals whether the username exists.
+    async fn authenticate(&self, username: &str, password: String) -> Result<Option<Identity>, Status> {
+        let username = username.to_owned();
+        let record = self.read_unauthenticated(move |store, _| Ok(auth::credentials(store, &username)?)).await?;
+        let known = record.filter(|record| !record.password_hash.is_empty());
+        let hash = known.as_ref().map(|record| record.password_hash.clone());
+        if !self.passwords.verify(password, hash).await? {
+            return Ok(None);
+        }
+        Ok(known.map(|record| Identity {
+            user_id: record.user.unwrap_or_default().user_id,
+            password_version: record.password_version,
+        }))
     }
 
     /// Returns the error for a wrong username or password. With single sign-on, the message explains how to use the
@@ -131,7 +154,7 @@ impl Api {
         if matches!(checked, Ok(None)) {
             // The code is invalid, but the client may be retrying a successful activation whose response was lost. In
             // that case the new password is already set, so try signing in with it.
-            let result = self.authenticator.authenticate(&request.username, request.new_password).await;
+            let result = self.authenticate(&request.username, request.new_password).await;
             let identity = guess.finish(result)?.ok_or_else(wrong_code)?;
             return self.issue_sign_in_token(caller, identity, label).await;
         }
@@ -167,11 +190,11 @@ impl Api {
         let (_turn, guess) = self.begin_guess(caller, &user.username)?;
         let wrong_password =
             || errors::refused(Reason::BadCredentials, "the old password is wrong; nothing was changed");
-        let result = self.authenticator.authenticate(&user.username, request.old_password).await;
+        let result = self.authenticate(&user.username, request.old_password).await;
         if matches!(result, Ok(None)) {
             // The old password is wrong, but the client may be retrying a successful change whose response was lost.
             // Report success if the new password is already set.
-            let result = self.authenticator.authenticate(&user.username, request.new_password).await;
+            let result = self.authenticate(&user.username, request.new_password).await;
             return guess.finish(result)?.map(|_| v1::ChangePasswordResponse {}).ok_or_else(wrong_password);
         }
         let identity = guess.finish(result)?.ok_or_else(wrong_password)?;

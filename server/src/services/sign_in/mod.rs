@@ -5,7 +5,6 @@
 
 mod accounts;
 mod auth;
-pub(super) mod authenticator;
 mod claims;
 pub(super) mod delegation_tokens;
 pub(super) mod directory;
