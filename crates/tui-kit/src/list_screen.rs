@@ -14,6 +14,7 @@ use crate::shared::SharedScreens;
 use crate::widgets::Part;
 use crate::widgets::live_table::LiveTable;
 use crate::widgets::preview::Preview;
+use crate::widgets::table::Table;
 
 /// The widget that holds a listing's loaded value and its rows.
 pub type Rows<P, L> = LiveTable<<L as Listing<P>>::Query, <L as Listing<P>>::Row>;
@@ -116,10 +117,23 @@ pub trait Listing<P: SharedScreens>: Sized + 'static {
     }
 }
 
+/// Limits a table with rows of type `R` to those that the user chooses, such as the rows of one course section.
+pub trait RowFilter<P: SharedScreens, R> {
+    /// Performs `action` if it is the filter's, and returns whether it is.
+    fn act(&mut self, action: &Action, table: &mut Table<R>, cx: &mut Cx<'_, P>) -> bool;
+
+    /// Called when one of the screen's queries or tickets has got its result.
+    fn answered(&mut self, table: &mut Table<R>, cx: &mut Cx<'_, P>);
+
+    /// Adds the user's choice to a list's heading.
+    fn heading(&self, heading: &str) -> String;
+}
+
 /// The screen that displays a `Listing`.
 pub struct ListScreen<P: SharedScreens, L: Listing<P>> {
     listing: L,
     rows: Rows<P, L>,
+    filter: Option<Box<dyn RowFilter<P, L::Row>>>,
     previews: Previews<P>,
 }
 
@@ -127,7 +141,13 @@ impl<P: SharedScreens, L: Listing<P>> ListScreen<P, L> {
     /// Creates the screen. The list is loaded when the screen opens.
     pub fn new(listing: L) -> Self {
         let rows = listing.list();
-        Self { listing, rows, previews: Previews::default() }
+        Self { listing, rows, filter: None, previews: Previews::default() }
+    }
+
+    /// Lets the user limit the rows with `filter`.
+    #[must_use]
+    pub fn with_filter(self, filter: impl RowFilter<P, L::Row> + 'static) -> Self {
+        Self { filter: Some(Box::new(filter)), ..self }
     }
 }
 
@@ -177,6 +197,9 @@ impl<P: SharedScreens, L: Listing<P>> Screen<P> for ListScreen<P, L> {
                     self.listing.store_in_cache(value, cx.model);
                 }
                 self.listing.answered(&mut self.rows, cx);
+                if let Some(filter) = &mut self.filter {
+                    filter.answered(self.rows.table_mut(), cx);
+                }
             }
             Event::Received(request, message) => {
                 self.listing.received(request, message, &mut self.rows, cx);
@@ -194,7 +217,8 @@ impl<P: SharedScreens, L: Listing<P>> Screen<P> for ListScreen<P, L> {
             self.previews.reload();
         }
 
-        let is_handled = self.listing.act(action, &mut self.rows, cx) || self.rows.act(action);
+        let is_filtered = self.filter.as_mut().is_some_and(|filter| filter.act(action, self.rows.table_mut(), cx));
+        let is_handled = is_filtered || self.listing.act(action, &mut self.rows, cx) || self.rows.act(action);
 
         // Messages are sent as effects, which the table doesn't see. The default key for writing one is always `a`.
         if action.keys.first() == Some(&"a") {
@@ -224,7 +248,12 @@ impl<P: SharedScreens, L: Listing<P>> Screen<P> for ListScreen<P, L> {
             let row = self.rows.selected()?;
             previews::of_kind(row, pane).or_else(|| self.listing.preview(row, pane))
         });
-        let heading = canvas.ctx.key_hint(&self.listing.heading(&self.rows));
+
+        let mut heading = self.listing.heading(&self.rows);
+        if let Some(filter) = &self.filter {
+            heading = filter.heading(&heading);
+        }
+        let heading = canvas.ctx.key_hint(&heading);
         let inner = if heading.is_empty() { area } else { canvas.pane(area, &heading, true) };
         self.listing.view(&self.rows, inner, canvas);
     }

@@ -6,7 +6,6 @@ use lectern_client::WatchItem;
 use lectern_frontend::features::courses::course::{describe_storage, is_nearly_full};
 use lectern_proto::v1;
 use lectern_tui_kit::action::Action;
-use lectern_tui_kit::list_screen::ListScreen;
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{About, Children, Event, Screen, UserInput};
@@ -19,15 +18,15 @@ use ratatui::text::{Line, Span};
 use crate::admin::audit;
 use crate::app::model::{Cache, Model};
 use crate::app::program::{Cx, Instructor};
+use crate::assignments::assignment;
 use crate::assignments::assignment::keys::ASSIGNMENTS_SCOPE;
-use crate::assignments::assignment::screen::Assignments;
 use crate::courses::{course, materials};
 use crate::people::roster;
 use crate::requests;
 use crate::results::gradebook::screen::GradebookSection;
-use crate::ui::filtered::Filtered;
 use crate::ui::keys::{ANNOUNCEMENTS_SCOPE, COURSE_SETTINGS, NEXT_SECTION, PREVIOUS_SECTION, SECTIONS, THREADS_SCOPE};
 use crate::ui::roles;
+use crate::ui::section_filter::filtered_list;
 
 /// The sections of the course screen, in tab order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -136,17 +135,16 @@ impl CourseScreen {
         let slug = self.slug.as_str();
 
         match section {
-            Section::Assignments => Box::new(ListScreen::new(Assignments::new(slug))),
+            Section::Assignments => Box::new(assignment::screen::list(slug)),
             Section::People => Box::new(roster::screen::list(slug)),
             Section::Materials => Box::new(materials::screen::list(slug)),
-            Section::Threads => Box::new(ListScreen::new(Filtered::new(
-                Threads::new(slug, Role::Staff, &THREADS_SCOPE).open_only(self.open_threads_only),
-                slug,
-            ))),
-            Section::Announcements => Box::new(ListScreen::new(Filtered::new(
-                Announcements::new(slug, Role::Staff, &ANNOUNCEMENTS_SCOPE),
-                slug,
-            ))),
+            Section::Threads => {
+                let threads = Threads::new(slug, Role::Staff, &THREADS_SCOPE).open_only(self.open_threads_only);
+                Box::new(filtered_list(slug, threads))
+            }
+            Section::Announcements => {
+                Box::new(filtered_list(slug, Announcements::new(slug, Role::Staff, &ANNOUNCEMENTS_SCOPE)))
+            }
             Section::Gradebook => Box::new(GradebookSection::new(slug).lowest_first(self.lowest_grades_first)),
             Section::Requests => Box::new(requests::screen::list(slug, self.request_filter, model)),
             Section::Audit => Box::new(audit::screen::list(slug)),

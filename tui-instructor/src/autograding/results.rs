@@ -7,7 +7,7 @@ use std::rc::Rc;
 use lectern_frontend::features::courses::section::InSection as _;
 use lectern_proto::v1::{self, CheckState};
 use lectern_tui_kit::action::{Action, OPEN};
-use lectern_tui_kit::list_screen::Listing;
+use lectern_tui_kit::list_screen::{ListScreen, Listing};
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{About, Screen};
@@ -34,11 +34,10 @@ const EMPTY: &str = "Nothing has been tested yet.";
 const METER_WIDTH: u8 = 8;
 
 /// Lists the result of each student's latest attempt, or of all attempts.
-pub struct TestResults {
+struct TestResults {
     hw: AssignmentRef,
     /// Shared with the function that makes the rows.
     shows_all: Rc<Cell<bool>>,
-    sections: SectionFilter<Row>,
 }
 
 /// The result of one attempt.
@@ -84,11 +83,9 @@ impl Row {
     }
 }
 
-impl TestResults {
-    pub fn new(hw: AssignmentRef) -> Self {
-        let sections = SectionFilter::with(&hw.course, |row: &Row, section| row.check.is_in(section));
-        Self { hw, shows_all: Rc::default(), sections }
-    }
+pub fn list(hw: AssignmentRef) -> impl Screen<Instructor> + use<> {
+    let sections = SectionFilter::with(&hw.course, |row: &Row, section| row.check.is_in(section));
+    ListScreen::new(TestResults { hw, shows_all: Rc::default() }).with_filter(sections)
 }
 
 fn rows(checks: &[v1::Check]) -> Vec<Row> {
@@ -137,7 +134,7 @@ impl Listing<Instructor> for TestResults {
 
     fn heading(&self, _rows: &Rows<Self>) -> String {
         let attempts = if self.shows_all.get() { "all attempts" } else { "latest attempts" };
-        self.sections.heading(&format!("Test results of {}: {attempts}", self.hw.assignment))
+        format!("Test results of {}: {attempts}", self.hw.assignment)
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
@@ -152,13 +149,9 @@ impl Listing<Instructor> for TestResults {
                 self.shows_all.set(!self.shows_all.get());
                 rows.set_cached(rows.value().cloned());
             }
-            _ => return self.sections.act(action, rows.table_mut(), cx),
+            _ => return false,
         }
         true
-    }
-
-    fn answered(&mut self, rows: &mut Rows<Self>, cx: &mut Cx<'_>) {
-        self.sections.answered(rows.table_mut(), cx);
     }
 
     fn view(&self, rows: &Rows<Self>, area: Rect, canvas: &mut Canvas<'_>) {

@@ -4,7 +4,7 @@ use lectern_frontend::features::grading::regrade::{reviewer, scores};
 use lectern_frontend::text::span;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN};
-use lectern_tui_kit::list_screen::{ListScreen, Listing};
+use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{About, Screen};
 use lectern_tui_kit::selection::Selection;
@@ -27,7 +27,7 @@ use crate::messages::to_students::keys::MESSAGE_LIST;
 use crate::messages::to_students::screen::RecipientsScreen;
 use crate::ui::detail::DetailScreen;
 use crate::ui::keys::REGRADES;
-use crate::ui::section_filter::SectionFilter;
+use crate::ui::section_filter::filtered_list;
 use crate::ui::{labels, roles};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -62,13 +62,12 @@ impl Filter {
 
 pub fn list(course: &str, filter: Filter, model: &Model) -> impl Screen<Instructor> + use<> {
     let query = Requests { course: course.to_owned(), is_instructor: roles::is_instructor(course, model) };
-    ListScreen::new(List { query, filter, section: SectionFilter::new(course) })
+    filtered_list(course, List { query, filter })
 }
 
 struct List {
     query: Requests,
     filter: Filter,
-    section: SectionFilter<Request>,
 }
 
 impl List {
@@ -107,7 +106,7 @@ impl Listing<Instructor> for List {
 
     fn heading(&self, _rows: &Rows<Self>) -> String {
         let whose = if self.filter.yours_only { " for you" } else { "" };
-        self.section.heading(&format!("{}{whose} in {}", self.filter.noun(), self.query.course))
+        format!("{}{whose} in {}", self.filter.noun(), self.query.course)
     }
 
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
@@ -163,13 +162,9 @@ impl Listing<Instructor> for List {
                 self.apply_filter(rows);
                 rows.table_mut().select_current(cx.now_ms);
             }
-            _ => return self.section.act(action, rows.table_mut(), cx),
+            _ => return false,
         }
         true
-    }
-
-    fn answered(&mut self, rows: &mut Rows<Self>, cx: &mut Cx<'_>) {
-        self.section.answered(rows.table_mut(), cx);
     }
 
     fn preview(&self, request: &Request, pane: &Pane<'_>) -> Option<Preview> {

@@ -7,7 +7,6 @@ pub mod deleted_work;
 pub mod detail;
 pub mod editor;
 pub mod fields;
-pub mod filtered;
 pub mod grid;
 pub mod import;
 pub mod import_rows;

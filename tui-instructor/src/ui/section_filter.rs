@@ -3,6 +3,7 @@
 use lectern_frontend::features::courses::section::{InSection, Section};
 use lectern_proto::v1;
 use lectern_tui_kit::action::Action;
+use lectern_tui_kit::list_screen::{ListScreen, Listing, RowFilter};
 use lectern_tui_kit::operation::Ticket;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::text;
@@ -10,11 +11,11 @@ use lectern_tui_kit::widgets::table::{Restriction, Table};
 
 use super::keys::SECTION_FILTER;
 use super::records::Roster;
-use crate::app::Cx;
+use crate::app::{Cx, Instructor};
 
 /// Tracks which course section a list is filtered to. Loads the roster on first use, to learn who is in each section.
 ///
-/// The list passes its actions to [`SectionFilter::act`], and calls [`SectionFilter::answered`].
+/// A screen that holds the filter itself passes its actions to [`RowFilter::act`], and calls [`RowFilter::answered`].
 pub struct SectionFilter<R> {
     course: String,
     is_in: fn(&R, &Section) -> bool,
@@ -37,26 +38,6 @@ impl<R: 'static> SectionFilter<R> {
         Self { course: course.to_owned(), is_in, sections: None, shown: None, roster: Ticket::default() }
     }
 
-    /// Shows the next section if `action` is the filter's, and returns whether it is.
-    pub fn act(&mut self, action: &Action, table: &mut Table<R>, cx: &mut Cx<'_>) -> bool {
-        if *action == SECTION_FILTER {
-            self.select_next(table, cx);
-        }
-        *action == SECTION_FILTER
-    }
-
-    /// Shows the first section if the roster has just arrived.
-    pub fn answered(&mut self, table: &mut Table<R>, cx: &mut Cx<'_>) {
-        match self.roster.take() {
-            Some(Ok(members)) => {
-                self.sections = Some(Section::all(&members));
-                self.select_next(table, cx);
-            }
-            Some(Err(failure)) => cx.toast(Tone::Bad, failure.sentence()),
-            None => {}
-        }
-    }
-
     fn select_next(&mut self, table: &mut Table<R>, cx: &mut Cx<'_>) {
         match &self.sections {
             Some(sections) if sections.len() < 2 => cx.toast(Tone::Plain, "All students are in one section."),
@@ -74,11 +55,38 @@ impl<R: 'static> SectionFilter<R> {
     pub fn section(&self) -> Option<&Section> {
         self.sections.as_ref()?.get(self.shown?)
     }
+}
+
+impl<R: 'static> RowFilter<Instructor, R> for SectionFilter<R> {
+    /// Shows the next section if `action` is the filter's, and returns whether it is.
+    fn act(&mut self, action: &Action, table: &mut Table<R>, cx: &mut Cx<'_>) -> bool {
+        if *action == SECTION_FILTER {
+            self.select_next(table, cx);
+        }
+        *action == SECTION_FILTER
+    }
+
+    /// Shows the first section if the roster has just arrived.
+    fn answered(&mut self, table: &mut Table<R>, cx: &mut Cx<'_>) {
+        match self.roster.take() {
+            Some(Ok(members)) => {
+                self.sections = Some(Section::all(&members));
+                self.select_next(table, cx);
+            }
+            Some(Err(failure)) => cx.toast(Tone::Bad, failure.sentence()),
+            None => {}
+        }
+    }
 
     /// Adds the shown section to a list's heading.
-    pub fn heading(&self, heading: &str) -> String {
+    fn heading(&self, heading: &str) -> String {
         with_section(heading, self.section().map(|section| section.name.as_str()))
     }
+}
+
+/// Creates the screen of `listing`, with a filter for the sections of the course with this slug.
+pub fn filtered_list<L: Listing<Instructor, Row: InSection>>(course: &str, listing: L) -> ListScreen<Instructor, L> {
+    ListScreen::new(listing).with_filter(SectionFilter::<L::Row>::new(course))
 }
 
 pub fn with_section(heading: &str, section: Option<&str>) -> String {

@@ -2,25 +2,24 @@
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::Action;
-use lectern_tui_kit::list_screen::{ListScreen, Listing};
+use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::screen::{About, Screen};
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
 
 use super::keys::ACCESSES_SCOPE;
 use super::{Accesses, MAX_SHOWN, NO_ACCESSES};
-use crate::app::{Cx, Instructor, Rows};
+use crate::app::{Instructor, Rows};
 use crate::ui::labels;
-use crate::ui::section_filter::SectionFilter;
+use crate::ui::section_filter::filtered_list;
 
 /// Returns the screen that lists the access log of the course with this slug.
 pub fn list(course: &str) -> impl Screen<Instructor> + use<> {
-    ListScreen::new(List { course: course.to_owned(), filter: SectionFilter::new(course) })
+    filtered_list(course, List { course: course.to_owned() })
 }
 
 struct List {
     course: String,
-    filter: SectionFilter<v1::Access>,
 }
 
 impl Listing<Instructor> for List {
@@ -43,15 +42,7 @@ impl Listing<Instructor> for List {
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {
-        self.filter.heading("Submissions read by staff")
-    }
-
-    fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
-        self.filter.act(action, rows.table_mut(), cx)
-    }
-
-    fn answered(&mut self, rows: &mut Rows<Self>, cx: &mut Cx<'_>) {
-        self.filter.answered(rows.table_mut(), cx);
+        "Submissions read by staff".into()
     }
 }
 

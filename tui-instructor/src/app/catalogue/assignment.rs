@@ -20,7 +20,7 @@ use crate::assignments::rehearsal::REHEARSAL_SCOPE;
 use crate::assignments::{blueprint, rehearsal};
 use crate::autograding::keys::{CHECKER_SCOPE, RERUN, RERUN_SCOPE, RESULTS, TEST_RESULTS_SCOPE};
 use crate::autograding::rerun::RerunScreen;
-use crate::autograding::results::TestResults;
+use crate::autograding::results as test_results;
 use crate::autograding::screen::CheckerScreen;
 use crate::deadlines::extensions;
 use crate::deadlines::extensions::keys::EXTENSIONS_SCOPE;
@@ -41,7 +41,7 @@ use crate::quizzes::proctoring::keys::LIVE_QUIZ_SCOPE;
 use crate::quizzes::proctoring::screen::LiveQuizScreen;
 use crate::quizzes::quiz::keys::QUIZ_SCOPE;
 use crate::quizzes::quiz::screen::QuizScreen;
-use crate::results::formulas::admissions::Admissions;
+use crate::results::formulas::admissions;
 use crate::results::formulas::keys::{ADMISSIONS_SCOPE, WAIVE_PREREQUISITE};
 use crate::results::gradebook::statistics::StatisticsScreen;
 use crate::results::gradebook::{exports, keys as gradebook};
@@ -254,7 +254,7 @@ pub const ENTRIES: &[Entry] = &[
         .command("rubric show {}")
         .keys(&[queue::RUBRIC])
         .shows(&[&RUBRIC_SCOPE]),
-    Entry::new("Show test results", ANY, |it, cx| cx.push(ListScreen::new(TestResults::new(it.hw()))))
+    Entry::new("Show test results", ANY, |it, cx| cx.push(test_results::list(it.hw())))
         .words("failed tests, who passed the tests, autograder output, find a failed job, failed runs")
         .command("test results {}")
         .keys(&[RESULTS])
@@ -298,7 +298,7 @@ pub const ENTRIES: &[Entry] = &[
         .words("export rubric scores, criterion")
         .command("grade export {}")
         .keys(&[gradebook::EXPORT_SCORES]),
-    Entry::new("Show who is admitted", ANY, |it, cx| cx.push(ListScreen::new(Admissions::new(it.hw()))))
+    Entry::new("Show who is admitted", ANY, |it, cx| cx.push(admissions::list(&it.hw())))
         .words("prerequisite, admission, eligible")
         .command("admission list {}")
         .keys(&[list::ADMISSIONS])

@@ -5,7 +5,7 @@ use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, BACK, OPEN};
 use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::render_context::RenderContext;
-use lectern_tui_kit::screen::{About, Confirm};
+use lectern_tui_kit::screen::{About, Confirm, Screen};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::Form;
@@ -23,17 +23,14 @@ use crate::results::policy;
 use crate::ui::fields::{name_confirmation, reason};
 use crate::ui::keys::{ADD, BUILD, DELETE, EDIT, LIVE_QUIZ, PUBLISH, QUIZ, SELECT_ROW};
 use crate::ui::labels;
-use crate::ui::section_filter::SectionFilter;
+use crate::ui::section_filter::filtered_list;
 
-pub struct Assignments {
+struct Assignments {
     course: String,
-    sections: SectionFilter<v1::Assignment>,
 }
 
-impl Assignments {
-    pub fn new(course: &str) -> Self {
-        Self { course: course.to_owned(), sections: SectionFilter::new(course) }
-    }
+pub fn list(course: &str) -> impl Screen<Instructor> + use<> {
+    filtered_list(course, Assignments { course: course.to_owned() })
 }
 
 fn publish(assignment: &v1::Assignment, published: bool) -> v1::UpdateAssignmentRequest {
@@ -108,11 +105,7 @@ impl Listing<Instructor> for Assignments {
     }
 
     fn heading(&self, rows: &Rows<Self>) -> String {
-        self.sections.heading(&labels::with_selected("Assignments", rows.table().marked().len()))
-    }
-
-    fn answered(&mut self, rows: &mut Rows<Self>, cx: &mut Cx<'_>) {
-        self.sections.answered(rows.table_mut(), cx);
+        labels::with_selected("Assignments", rows.table().marked().len())
     }
 
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
@@ -145,7 +138,7 @@ impl Listing<Instructor> for Assignments {
             (PUBLISH, _) if targets.len() == 1 => _ = cx.start(toggle_published(targets[0])),
             (PUBLISH, _) => _ = cx.start(toggle_all_published(&targets)),
             (MEETING, _) => open::todays_meeting(&self.course, rows.table().rows(), cx),
-            _ => return self.sections.act(action, rows.table_mut(), cx),
+            _ => return false,
         }
         true
     }

@@ -2,7 +2,7 @@
 
 use lectern_proto::v1::{self, Opening};
 use lectern_tui_kit::action::Action;
-use lectern_tui_kit::list_screen::{ListScreen, Listing};
+use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::screen::{About, Screen};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::widgets::live_table::LiveTable;
@@ -12,18 +12,17 @@ use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use super::keys::OPENINGS_SCOPE;
 use super::{NO_OPENINGS, Openings, openings_of};
 use crate::app::previews::{self, Pane};
-use crate::app::{Cx, Instructor, Rows};
-use crate::ui::section_filter::SectionFilter;
+use crate::app::{Instructor, Rows};
+use crate::ui::section_filter::filtered_list;
 
 pub fn list(course: &str, material: &v1::Material) -> impl Screen<Instructor> + use<> {
     let query = openings_of(course, &material.slug);
-    ListScreen::new(List { query, title: material.title.clone(), filter: SectionFilter::new(course) })
+    filtered_list(course, List { query, title: material.title.clone() })
 }
 
 struct List {
     query: Openings,
     title: String,
-    filter: SectionFilter<Opening>,
 }
 
 impl Listing<Instructor> for List {
@@ -46,15 +45,7 @@ impl Listing<Instructor> for List {
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {
-        self.filter.heading(&format!("Who opened {}", self.title))
-    }
-
-    fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
-        self.filter.act(action, rows.table_mut(), cx)
-    }
-
-    fn answered(&mut self, rows: &mut Rows<Self>, cx: &mut Cx<'_>) {
-        self.filter.answered(rows.table_mut(), cx);
+        format!("Who opened {}", self.title)
     }
 
     fn preview(&self, row: &Opening, pane: &Pane<'_>) -> Option<Preview> {

@@ -7,7 +7,7 @@ use lectern_course::questions::format_span;
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN};
-use lectern_tui_kit::list_screen::{ListScreen, Listing};
+use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::operation::Ticket;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::{About, Confirm, Screen, Tone};
@@ -24,16 +24,11 @@ use crate::app::{Cx, Instructor, Job, Rows};
 use crate::deadlines::outages::Outages;
 use crate::ui::keys::{ADD, DELETE, EDIT};
 use crate::ui::names;
-use crate::ui::section_filter::SectionFilter;
+use crate::ui::section_filter::filtered_list;
 
 pub fn list(hw: &AssignmentRef) -> impl Screen<Instructor> + use<> {
-    let section = SectionFilter::new(&hw.course);
-    ListScreen::new(List {
-        hw: hw.clone(),
-        section,
-        outages: KnownOutages::default(),
-        loading_outages: Ticket::default(),
-    })
+    let list = List { hw: hw.clone(), outages: KnownOutages::default(), loading_outages: Ticket::default() };
+    filtered_list(&hw.course, list)
 }
 
 /// The outages that may have moved dates. The columns share them with the list.
@@ -41,7 +36,6 @@ type KnownOutages = Rc<RefCell<Vec<v1::Outage>>>;
 
 struct List {
     hw: AssignmentRef,
-    section: SectionFilter<v1::Override>,
     outages: KnownOutages,
     loading_outages: Ticket<Vec<v1::Outage>>,
 }
@@ -68,7 +62,7 @@ impl Listing<Instructor> for List {
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {
-        self.section.heading(&format!("Extensions in {}", self.hw.assignment))
+        format!("Extensions in {}", self.hw.assignment)
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
@@ -93,7 +87,7 @@ impl Listing<Instructor> for List {
                 );
                 cx.start(Job::save(request).confirm(question).saying("Extension deleted."));
             }
-            _ => return self.section.act(action, rows.table_mut(), cx),
+            _ => return false,
         }
         true
     }
@@ -109,7 +103,6 @@ impl Listing<Instructor> for List {
             Some(Err(failure)) if rows.value().is_some() => cx.toast(Tone::Bad, failure.sentence()),
             _ => {}
         }
-        self.section.answered(rows.table_mut(), cx);
     }
 }
 

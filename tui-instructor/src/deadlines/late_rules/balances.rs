@@ -5,7 +5,7 @@ use lectern_grading::late_rule::LATE_DAYS;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::form_screen::FieldError;
-use lectern_tui_kit::list_screen::{ListScreen, Listing};
+use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::screen::{About, Screen, Tone};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::widgets::form::{Field, Form};
@@ -19,17 +19,16 @@ use super::{Allowances, given_message};
 use crate::app::previews::{self, Pane};
 use crate::app::{Cx, FormScreen, Instructor, Job, Rows};
 use crate::ui::fields::reason;
-use crate::ui::section_filter::SectionFilter;
+use crate::ui::section_filter::filtered_list;
 use crate::ui::{labels, names};
 
 /// Returns the screen that lists the students of a course with their allowances.
 pub fn list(course: &str) -> impl Screen<Instructor> + use<> {
-    ListScreen::new(List { course: course.to_owned(), section: SectionFilter::new(course) })
+    filtered_list(course, List { course: course.to_owned() })
 }
 
 struct List {
     course: String,
-    section: SectionFilter<v1::StudentAllowances>,
 }
 
 impl Listing<Instructor> for List {
@@ -60,19 +59,15 @@ impl Listing<Instructor> for List {
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {
-        self.section.heading(&format!("Allowances in {}", self.course))
+        format!("Allowances in {}", self.course)
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
         match (*action, rows.value(), rows.selected().and_then(|row| row.student.clone())) {
             (OPEN | GIVE_UNITS, Some((names, _)), Some(student)) => cx.push(form(&self.course, student, names)),
-            _ => return self.section.act(action, rows.table_mut(), cx),
+            _ => return false,
         }
         true
-    }
-
-    fn answered(&mut self, rows: &mut Rows<Self>, cx: &mut Cx<'_>) {
-        self.section.answered(rows.table_mut(), cx);
     }
 
     fn preview(&self, row: &v1::StudentAllowances, pane: &Pane<'_>) -> Option<Preview> {

@@ -12,6 +12,7 @@ use lectern_frontend::features::coursework::timed;
 use lectern_frontend::features::quizzes::quiz::{has_clock, is_quiz};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, REFRESH};
+use lectern_tui_kit::list_screen::RowFilter as _;
 use lectern_tui_kit::operation::{Live, LiveData, Query as _, Ticket};
 use lectern_tui_kit::overflow::AtMost as _;
 use lectern_tui_kit::program::concerns;

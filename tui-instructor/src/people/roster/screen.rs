@@ -2,7 +2,7 @@
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN};
-use lectern_tui_kit::list_screen::{ListScreen, Listing};
+use lectern_tui_kit::list_screen::Listing;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::screen::{About, Screen};
 use lectern_tui_kit::selection::Selection;
@@ -18,15 +18,14 @@ use crate::app::{Cx, Instructor, Model, Rows, open};
 use crate::ui::keys::{ADD, IMPORT};
 use crate::ui::labels;
 use crate::ui::roles;
-use crate::ui::section_filter::SectionFilter;
+use crate::ui::section_filter::filtered_list;
 
 pub fn list(course: &str) -> impl Screen<Instructor> + use<> {
-    ListScreen::new(List { course: course.to_owned(), filter: SectionFilter::new(course) })
+    filtered_list(course, List { course: course.to_owned() })
 }
 
 struct List {
     course: String,
-    filter: SectionFilter<v1::Enrollment>,
 }
 
 impl Listing<Instructor> for List {
@@ -57,8 +56,8 @@ impl Listing<Instructor> for List {
 
     fn heading(&self, rows: &Rows<Self>) -> String {
         match rows.value().map_or(0, Vec::len) {
-            0 => self.filter.heading("People"),
-            count => self.filter.heading(&format!("People: {count}")),
+            0 => "People".into(),
+            count => format!("People: {count}"),
         }
     }
 
@@ -85,13 +84,9 @@ impl Listing<Instructor> for List {
             (OPEN | ROLE, Some(who)) => cx.push(form::edit(course, who)),
             (REMOVE, Some(who)) => cx.push(form::remove(course, who)),
             (CODES, who) => cx.push(form::codes(course, who)),
-            _ => return self.filter.act(action, rows.table_mut(), cx),
+            _ => return false,
         }
         true
-    }
-
-    fn answered(&mut self, rows: &mut Rows<Self>, cx: &mut Cx<'_>) {
-        self.filter.answered(rows.table_mut(), cx);
     }
 
     fn cached(&self, model: &Model) -> Option<Vec<v1::Enrollment>> {

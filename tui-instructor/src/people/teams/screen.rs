@@ -17,7 +17,7 @@ use super::latecomers::Latecomer;
 use super::{Overview, TeamSets, Teams, form};
 use crate::app::{Cx, Instructor, Job, Rows};
 use crate::ui::keys::{ADD, DELETE, EDIT};
-use crate::ui::section_filter::SectionFilter;
+use crate::ui::section_filter::filtered_list;
 
 /// Returns the screen that lists the sets of teams in the course with this slug.
 pub fn list(course: &str) -> impl Screen<Instructor> + use<> {
@@ -87,14 +87,13 @@ fn set_columns() -> Vec<Column<v1::TeamSet>> {
 }
 
 pub(super) fn teams_of(course: &str, set: &str, max_size: u32) -> impl Screen<Instructor> + use<> {
-    ListScreen::new(TeamList { teams: Teams::of(course, set), max_size, filter: SectionFilter::new(course) })
+    filtered_list(course, TeamList { teams: Teams::of(course, set), max_size })
 }
 
 struct TeamList {
     teams: Teams,
     /// The most members that a team should have, or 0 for any number.
     max_size: u32,
-    filter: SectionFilter<v1::Team>,
 }
 
 impl Listing<Instructor> for TeamList {
@@ -121,7 +120,7 @@ impl Listing<Instructor> for TeamList {
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {
-        self.filter.heading(&format!("Teams of {}", self.teams.team_set))
+        format!("Teams of {}", self.teams.team_set)
     }
 
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
@@ -147,13 +146,9 @@ impl Listing<Instructor> for TeamList {
             }
             (ASSIGN_RANDOM_TEAMS, _) => cx.push(form::draw(teams, self.max_size)),
             (IMPORT_TEAMS, _) => cx.push(form::import(teams)),
-            _ => return self.filter.act(action, rows.table_mut(), cx),
+            _ => return false,
         }
         true
-    }
-
-    fn answered(&mut self, rows: &mut Rows<Self>, cx: &mut Cx<'_>) {
-        self.filter.answered(rows.table_mut(), cx);
     }
 
     fn view(&self, rows: &Rows<Self>, area: Rect, canvas: &mut Canvas<'_>) {

@@ -1,7 +1,7 @@
 //! The list of the students who are stuck on a topic.
 
 use lectern_tui_kit::action::{Action, OPEN};
-use lectern_tui_kit::list_screen::{ListScreen, Listing};
+use lectern_tui_kit::list_screen::{ListScreen, Listing, RowFilter as _};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{About, Screen};
 use lectern_tui_kit::selection::Selection;

@@ -8,6 +8,7 @@ use lectern_frontend::features::quizzes::quiz;
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_proto::v1::{self, QuizAttemptState};
 use lectern_tui_kit::action::{Action, OPEN};
+use lectern_tui_kit::list_screen::RowFilter as _;
 use lectern_tui_kit::operation::{Live, LiveData, Ticket};
 use lectern_tui_kit::overflow::AtMost as _;
 use lectern_tui_kit::program::KitAnswer;

@@ -3,6 +3,7 @@
 use lectern_frontend::features::grading::course_grade::{current_grade, final_grade, with_unposted};
 use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::form_screen::FieldError;
+use lectern_tui_kit::list_screen::RowFilter as _;
 use lectern_tui_kit::operation::{LiveData, Ticket};
 use lectern_tui_kit::previews::{ListShape, Previews};
 use lectern_tui_kit::render_context::Canvas;

@@ -4,7 +4,7 @@ use lectern_frontend::features::grading::course_grade;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN};
 use lectern_tui_kit::list_screen::Listing;
-use lectern_tui_kit::screen::About;
+use lectern_tui_kit::screen::{About, Screen};
 use lectern_tui_kit::selection::Selection;
 use lectern_tui_kit::widgets::live_table::LiveTable;
 use lectern_tui_kit::widgets::preview::Preview;
@@ -18,18 +18,15 @@ use crate::app::model::AssignmentRef;
 use crate::app::previews::{self, Pane};
 use crate::app::{Cx, Instructor, Rows};
 use crate::ui::labels;
-use crate::ui::section_filter::SectionFilter;
+use crate::ui::section_filter::filtered_list;
 
 /// Lists all students, and whether each may take the assignment.
-pub struct Admissions {
+struct Admissions {
     hw: AssignmentRef,
-    section: SectionFilter<v1::StudentAdmission>,
 }
 
-impl Admissions {
-    pub fn new(hw: AssignmentRef) -> Self {
-        Self { section: SectionFilter::new(&hw.course), hw }
-    }
+pub fn list(hw: &AssignmentRef) -> impl Screen<Instructor> + use<> {
+    filtered_list(&hw.course, Admissions { hw: hw.clone() })
 }
 
 impl Listing<Instructor> for Admissions {
@@ -65,19 +62,15 @@ impl Listing<Instructor> for Admissions {
     fn heading(&self, rows: &Rows<Self>) -> String {
         let count =
             |all: &Vec<Self::Row>| format!(": {} of {}", all.iter().filter(|it| is_admitted(it)).count(), all.len());
-        self.section.heading(&format!("Admitted to {}{}", self.hw.assignment, rows.value().map_or_default(count)))
+        format!("Admitted to {}{}", self.hw.assignment, rows.value().map_or_default(count))
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
         match (*action, rows.selected().and_then(|row| row.student.as_ref())) {
             (OPEN, Some(student)) => cx.push(CourseGradeScreen::new(&self.hw.course, student)),
-            _ => return self.section.act(action, rows.table_mut(), cx),
+            _ => return false,
         }
         true
-    }
-
-    fn answered(&mut self, rows: &mut Rows<Self>, cx: &mut Cx<'_>) {
-        self.section.answered(rows.table_mut(), cx);
     }
 
     fn preview(&self, row: &v1::StudentAdmission, pane: &Pane<'_>) -> Option<Preview> {
