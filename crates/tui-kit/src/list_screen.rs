@@ -29,6 +29,8 @@ pub trait Listing<P: SharedScreens>: Sized + 'static {
     /// The query that loads the list.
     type Query: Query;
 
+    /// The heading on the list's border, if it never changes.
+    const HEADING: &'static str = "";
     /// The actions that need a selected row.
     const ROW_ACTIONS: &'static [Action] = &[OPEN];
     /// The reason shown for a disabled row action when no row is selected.
@@ -43,7 +45,7 @@ pub trait Listing<P: SharedScreens>: Sized + 'static {
     /// Returns the heading on the list's border, such as `Join codes of cs101`. If the heading is empty, no border is
     /// drawn.
     fn heading(&self, _rows: &Rows<P, Self>) -> String {
-        String::new()
+        Self::HEADING.into()
     }
 
     /// Adds the assignment or person in `row` to the selection of the whole list.

@@ -50,6 +50,7 @@ impl Listing<Instructor> for List {
     type Row = v1::Assignment;
     type Query = WorkToGrade;
 
+    const HEADING: &'static str = "Work to grade";
     const NO_SELECTION_MESSAGE: &str = "No work needs a grade.";
 
     fn about(&self) -> About {
@@ -63,10 +64,6 @@ impl Listing<Instructor> for List {
 
     fn selection(&self, row: &Self::Row, _list: Selection) -> Selection {
         Selection::of_course(&row.course_slug).with_assignment(&row.slug)
-    }
-
-    fn heading(&self, _rows: &Rows<Self>) -> String {
-        "Work to grade".into()
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {

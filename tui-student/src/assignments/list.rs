@@ -35,6 +35,7 @@ impl Listing<Student> for Assignments {
     type Row = v1::Assignment;
     type Query = AssignmentList;
 
+    const HEADING: &'static str = "Assignments";
     const NO_SELECTION_MESSAGE: &'static str = "No assignment is selected.";
 
     fn about(&self) -> About {
@@ -52,10 +53,6 @@ impl Listing<Student> for Assignments {
 
     fn selection(&self, row: &Self::Row, list: Selection) -> Selection {
         list.with_assignment(&row.slug)
-    }
-
-    fn heading(&self, _rows: &Rows<Self>) -> String {
-        "Assignments".into()
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_, Student>) -> bool {

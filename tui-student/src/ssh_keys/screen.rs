@@ -34,6 +34,7 @@ impl Listing<Student> for Keys {
     type Row = v1::SshKey;
     type Query = SshKeys;
 
+    const HEADING: &'static str = "Your keys for `ssh me@HOST`";
     const ROW_ACTIONS: &'static [Action] = &[REMOVE_KEY];
     const NO_SELECTION_MESSAGE: &'static str = "There is no key.";
 
@@ -55,10 +56,6 @@ impl Listing<Student> for Keys {
         ];
         let empty = format!("No keys yet. Press {ADD_KEY} to add one.");
         LiveTable::new(SshKeys, Table::new(columns, |key: &v1::SshKey| key.fingerprint.clone(), empty), "your keys")
-    }
-
-    fn heading(&self, _rows: &Rows<Self>) -> String {
-        "Your keys for `ssh me@HOST`".into()
     }
 
     fn disabled(&self, action: &Action, _rows: &Rows<Self>) -> Option<String> {

@@ -24,6 +24,7 @@ impl Listing<Instructor> for List {
     type Row = v1::User;
     type Query = Accounts;
 
+    const HEADING: &'static str = "Accounts";
     const ROW_ACTIONS: &[Action] = &[OPEN, EDIT, CODE, SUSPEND_ACCOUNT, ERASE];
     const NO_SELECTION_MESSAGE: &str = "No account is selected.";
 
@@ -34,10 +35,6 @@ impl Listing<Instructor> for List {
     fn list(&self) -> Rows<Self> {
         let table = Table::new(columns(), |user: &v1::User| user.user_id.clone(), "No accounts.");
         LiveTable::new(Accounts::default(), table, "the accounts")
-    }
-
-    fn heading(&self, _rows: &Rows<Self>) -> String {
-        "Accounts".into()
     }
 
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {

@@ -26,6 +26,7 @@ impl Listing<Instructor> for List {
     type Row = v1::Access;
     type Query = Accesses;
 
+    const HEADING: &'static str = "Submissions read by staff";
     const ROW_ACTIONS: &[Action] = &[];
 
     fn about(&self) -> About {
@@ -39,10 +40,6 @@ impl Listing<Instructor> for List {
         };
         let filter = v1::ListAccessesRequest::of(&self.course);
         LiveTable::new(Accesses { filter, limit: MAX_SHOWN }, Table::new(columns(), key, NO_ACCESSES), "access log")
-    }
-
-    fn heading(&self, _rows: &Rows<Self>) -> String {
-        "Submissions read by staff".into()
     }
 }
 

@@ -25,6 +25,7 @@ impl Listing<Instructor> for List {
     type Row = v1::AccountLink;
     type Query = Links;
 
+    const HEADING: &'static str = "Links to your institution's sign-in";
     const ROW_ACTIONS: &[Action] = &[OPEN, UNLINK];
     const NO_SELECTION_MESSAGE: &str = "No link is selected.";
 
@@ -40,10 +41,6 @@ impl Listing<Instructor> for List {
             Table::new(columns(), key, format!("No accounts are linked. Press {LINK} to link one.")),
             "the links",
         )
-    }
-
-    fn heading(&self, _rows: &Rows<Self>) -> String {
-        "Links to your institution's sign-in".into()
     }
 
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {

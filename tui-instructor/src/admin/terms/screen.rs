@@ -25,6 +25,7 @@ impl Listing<Instructor> for List {
     type Row = v1::Term;
     type Query = Terms;
 
+    const HEADING: &'static str = "Terms";
     const ROW_ACTIONS: &[Action] = &[OPEN, EDIT, DELETE];
     const NO_SELECTION_MESSAGE: &str = "No term is selected.";
 
@@ -36,10 +37,6 @@ impl Listing<Instructor> for List {
         let empty = format!("No terms yet. Press {ADD} to add one.");
         let table = Table::new(columns(), |term: &v1::Term| term.term_id.clone(), empty).dated(timing);
         LiveTable::new(Terms::default(), table, "the terms")
-    }
-
-    fn heading(&self, _rows: &Rows<Self>) -> String {
-        "Terms".into()
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {

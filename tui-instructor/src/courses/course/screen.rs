@@ -22,6 +22,7 @@ impl Listing<Instructor> for Courses {
     type Row = v1::Course;
     type Query = AllCourses;
 
+    const HEADING: &'static str = "All courses";
     const ROW_ACTIONS: &'static [Action] = &[OPEN, COURSE_AUDIT, DELETE_COURSE];
     const NO_SELECTION_MESSAGE: &'static str = "No course is selected.";
 
@@ -36,10 +37,6 @@ impl Listing<Instructor> for Courses {
 
     fn selection(&self, row: &Self::Row, _list: Selection) -> Selection {
         Selection::of_course(&row.slug)
-    }
-
-    fn heading(&self, _rows: &Rows<Self>) -> String {
-        "All courses".into()
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {

@@ -58,6 +58,7 @@ impl Listing<Instructor> for List {
     type Row = Row;
     type Query = Materials;
 
+    const HEADING: &'static str = "Materials";
     const ROW_ACTIONS: &[Action] = &[OPEN, EDIT, DELETE, WHO_OPENED];
     const NO_SELECTION_MESSAGE: &str = "No material is selected.";
 
@@ -78,10 +79,6 @@ impl Listing<Instructor> for List {
             "the materials",
             |it: &material::Library| arrange(it, &Folds::default()),
         )
-    }
-
-    fn heading(&self, _rows: &Rows<Self>) -> String {
-        "Materials".into()
     }
 
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {

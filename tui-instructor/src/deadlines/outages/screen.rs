@@ -34,6 +34,7 @@ impl Listing<Instructor> for List {
     type Row = v1::Outage;
     type Query = CourseOutages;
 
+    const HEADING: &'static str = "Outages";
     const NO_SELECTION_MESSAGE: &str = "No outage is selected.";
 
     fn about(&self) -> About {
@@ -55,10 +56,6 @@ impl Listing<Instructor> for List {
         {
             rows.table_mut().select_key(&outage.started_at_ms.to_string());
         }
-    }
-
-    fn heading(&self, _rows: &Rows<Self>) -> String {
-        "Outages".into()
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {

@@ -133,6 +133,7 @@ impl Listing<Instructor> for List {
     type Row = PastGradeChange;
     type Query = PastChanges;
 
+    const HEADING: &'static str = "Undo an import or a curve";
     const NO_SELECTION_MESSAGE: &str = "There is nothing to undo.";
 
     fn about(&self) -> About {
@@ -142,10 +143,6 @@ impl Listing<Instructor> for List {
     fn list(&self) -> Rows<Self> {
         let table = Table::new(columns(), |it: &PastGradeChange| it.change_id.clone(), "No imports or curves yet.");
         LiveTable::new(PastChanges::of(&self.course), table, "the changes")
-    }
-
-    fn heading(&self, _rows: &Rows<Self>) -> String {
-        "Undo an import or a curve".into()
     }
 
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {

@@ -54,6 +54,7 @@ impl Listing<Instructor> for Comments {
     type Row = v1::SavedComment;
     type Query = SavedComments;
 
+    const HEADING: &'static str = "Saved comments";
     const ROW_ACTIONS: &'static [Action] = &[OPEN, DELETE, SHARE];
     const NO_SELECTION_MESSAGE: &'static str = "No comment is selected.";
 
@@ -76,10 +77,6 @@ impl Listing<Instructor> for Comments {
             Table::new(columns, |it: &v1::SavedComment| it.comment_id.clone(), empty),
             "the comments",
         )
-    }
-
-    fn heading(&self, _rows: &Rows<Self>) -> String {
-        "Saved comments".into()
     }
 
     fn disabled(&self, action: &Action, _rows: &Rows<Self>) -> Option<String> {

@@ -28,6 +28,8 @@ impl Listing<Instructor> for List {
     type Row = TopicStanding;
     type Query = Topics;
 
+    const HEADING: &'static str = "Difficult topics";
+
     fn about(&self) -> About {
         About::new(&TOPICS_SCOPE, "topics")
     }
@@ -35,10 +37,6 @@ impl Listing<Instructor> for List {
     fn list(&self) -> Rows<Self> {
         let table = Table::new(columns(), |it: &TopicStanding| it.topic.clone(), NO_TOPICS);
         LiveTable::new(Topics::of(&self.course), table, "the topics")
-    }
-
-    fn heading(&self, _rows: &Rows<Self>) -> String {
-        "Difficult topics".into()
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {

@@ -57,6 +57,7 @@ impl Listing<Instructor> for Formulas {
     type Row = Rule;
     type Query = Policy;
 
+    const HEADING: &'static str = "Calculated columns and result table";
     const ROW_ACTIONS: &[Action] = &[OPEN, EDIT, DELETE];
     const NO_SELECTION_MESSAGE: &'static str = "No formula is selected.";
 
@@ -77,10 +78,6 @@ impl Listing<Instructor> for Formulas {
         let empty = format!("No formulas yet. Press {ADD} to add a column, or {RESULT_TABLE} to write a result table.");
         let table = Table::new(columns, move |rule: &Rule| format!("{} {}", kind(rule), rule.name), empty);
         LiveTable::with_rows(Policy::of(&self.course), table, "the formulas", rules)
-    }
-
-    fn heading(&self, _rows: &Rows<Self>) -> String {
-        "Calculated columns and result table".into()
     }
 
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {

@@ -26,6 +26,7 @@ impl Listing<Instructor> for Groups {
     type Row = v1::AssignmentGroup;
     type Query = Policy;
 
+    const HEADING: &'static str = "Groups and weights";
     const ROW_ACTIONS: &[Action] = &[OPEN, EDIT, DELETE];
     const NO_SELECTION_MESSAGE: &'static str = "No group is selected.";
 
@@ -37,10 +38,6 @@ impl Listing<Instructor> for Groups {
         let empty = format!("No groups yet. Press {ADD} to add one.");
         let table = Table::new(columns(), |it: &v1::AssignmentGroup| it.slug.clone(), empty);
         LiveTable::with_rows(Policy::of(&self.course), table, "the groups", |response| response.groups.clone())
-    }
-
-    fn heading(&self, _rows: &Rows<Self>) -> String {
-        "Groups and weights".into()
     }
 
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {

@@ -25,6 +25,7 @@ impl Listing<Student> for LostListing {
     type Row = Lost;
     type Query = LostWork;
 
+    const HEADING: &'static str = "Lost in a restore from a backup";
     const ROW_ACTIONS: &'static [Action] = &[COPY_RECEIPT_PATH];
     const NO_SELECTION_MESSAGE: &'static str = NOTHING_LOST;
 
@@ -35,10 +36,6 @@ impl Listing<Student> for LostListing {
     fn list(&self) -> Rows<Self> {
         let table = Table::new(columns(), |work: &Lost| work.receipt.display().to_string(), NOTHING_LOST);
         LiveTable::new(LostWork, table, "your receipts")
-    }
-
-    fn heading(&self, _rows: &Rows<Self>) -> String {
-        "Lost in a restore from a backup".into()
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_, Student>) -> bool {

@@ -44,6 +44,7 @@ impl Listing<Student> for OutboxListing {
     type Row = Queued;
     type Query = OutboxItems;
 
+    const HEADING: &'static str = "Queued on this machine, NOT submitted";
     const ROW_ACTIONS: &'static [Action] = &[OPEN, SEND_NOW, WITHDRAW_QUEUED];
     const NO_SELECTION_MESSAGE: &'static str = "Nothing is queued.";
 
@@ -57,10 +58,6 @@ impl Listing<Student> for OutboxListing {
 
     fn selection(&self, row: &Self::Row, _list: Selection) -> Selection {
         Selection::of_assignment(&row.assignment_ref)
-    }
-
-    fn heading(&self, _rows: &Rows<Self>) -> String {
-        "Queued on this machine, NOT submitted".into()
     }
 
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {

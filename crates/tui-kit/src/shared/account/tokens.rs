@@ -23,6 +23,7 @@ impl<P: SharedScreens> Listing<P> for Tokens {
     type Row = v1::Token;
     type Query = TokenList;
 
+    const HEADING: &'static str = "Signed-in devices";
     const ROW_ACTIONS: &'static [Action] = &[REVOKE];
     const NO_SELECTION_MESSAGE: &'static str = "There is no token.";
 
@@ -33,10 +34,6 @@ impl<P: SharedScreens> Listing<P> for Tokens {
     fn list(&self) -> Rows<P, Self> {
         let table = Table::new(columns(), |token: &v1::Token| token.token_id.clone(), "There are no tokens.");
         LiveTable::new(TokenList::default(), table, "your tokens")
-    }
-
-    fn heading(&self, _rows: &Rows<P, Self>) -> String {
-        "Signed-in devices".into()
     }
 
     fn disabled(&self, action: &Action, rows: &Rows<P, Self>) -> Option<String> {

@@ -69,6 +69,7 @@ impl<P: SharedScreens> Listing<P> for Announcements {
     type Row = v1::Announcement;
     type Query = AnnouncementList;
 
+    const HEADING: &'static str = "Announcements";
     const ROW_ACTIONS: &'static [Action] = &[OPEN, EDIT, DELETE];
     const NO_SELECTION_MESSAGE: &'static str = "No announcement is selected.";
 
@@ -80,10 +81,6 @@ impl<P: SharedScreens> Listing<P> for Announcements {
         let key = |it: &v1::Announcement| it.announcement_id.clone();
         let table = Table::new(columns(), key, "No announcements yet.").row_style(row_style);
         LiveTable::new(AnnouncementList { course: self.course.clone(), limit: usize::MAX }, table, "the announcements")
-    }
-
-    fn heading(&self, _rows: &Rows<P, Self>) -> String {
-        "Announcements".into()
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<P, Self>, cx: &mut Cx<'_, P>) -> bool {
