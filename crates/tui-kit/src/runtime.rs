@@ -385,7 +385,7 @@ mod tests {
     use ratatui::layout::Rect;
 
     use super::*;
-    use crate::action::{Action, Scope};
+    use crate::action::Scope;
     use crate::keymap::Keymap;
     use crate::program::Reply;
     use crate::remote::RequestId;
@@ -452,10 +452,6 @@ mod tests {
             if let Event::Received(..) | Event::Quit = event {
                 self.save(cx);
             }
-        }
-
-        fn act(&mut self, _action: &Action, _cx: &mut Cx<'_, Typist>) -> bool {
-            false
         }
 
         fn view(&self, _model: &u32, _area: Rect, _canvas: &mut Canvas<'_>) {}

@@ -183,10 +183,6 @@ impl Screen<Instructor> for ResultScreen {
         vec![&mut self.check]
     }
 
-    fn act(&mut self, action: &Action, _cx: &mut Cx<'_>) -> bool {
-        self.scroll.act(action)
-    }
-
     fn part(&mut self) -> Option<&mut dyn Part> {
         Some(&mut self.scroll)
     }

@@ -3,9 +3,8 @@
 use lectern_frontend::features::coursework::sitting::Sitting;
 use lectern_frontend::features::coursework::sitting::announcements::{changed_at_ms, kind};
 use lectern_proto::v1;
-use lectern_tui_kit::action::Action;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::screen::{About, Cx, Screen};
+use lectern_tui_kit::screen::{About, Screen};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::scroll::Scroll;
 use lectern_tui_kit::widgets::{Part, markdown};
@@ -67,10 +66,6 @@ impl AnnouncementsScreen {
 impl Screen<Student> for AnnouncementsScreen {
     fn about(&self, _model: &Model) -> About {
         About::new(&QUIZ_ANNOUNCEMENTS_SCOPE, "announcements")
-    }
-
-    fn act(&mut self, action: &Action, _cx: &mut Cx<'_, Student>) -> bool {
-        self.scroll.act(action)
     }
 
     fn part(&mut self) -> Option<&mut dyn Part> {

@@ -1,10 +1,9 @@
 //! The screen that explains the student's course grade.
 
-use lectern_tui_kit::action::Action;
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::placeholders;
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::screen::{About, Cx, Screen};
+use lectern_tui_kit::screen::{About, Screen};
 use lectern_tui_kit::widgets::scroll::Scroll;
 use lectern_tui_kit::widgets::{Part, course_grade};
 use ratatui::layout::Rect;
@@ -38,10 +37,6 @@ impl Screen<Student> for CourseGradeScreen {
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Student>> {
         vec![&mut self.explanation]
-    }
-
-    fn act(&mut self, action: &Action, _cx: &mut Cx<'_, Student>) -> bool {
-        self.scroll.act(action)
     }
 
     fn part(&mut self) -> Option<&mut dyn Part> {

@@ -63,15 +63,18 @@ impl About {
 
 /// A screen on the navigation stack. Its mutating methods are called one at a time and never block.
 ///
-/// Only `about`, `act` and `view` are required. The framework passes on to the screen's [`Children`] whatever the
+/// Only `about` and `view` are required. The framework passes on to the screen's [`Children`] whatever the
 /// screen leaves alone.
 pub trait Screen<P: Program> {
     /// Returns the screen's keys and title.
     fn about(&self, model: &P::Model) -> About;
 
     /// Performs an action from the screen's scope. Returns false if the screen didn't handle the action. Its entry in
-    /// the [catalogue](crate::catalogue) or the framework's default behaviour then applies.
-    fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool;
+    /// the [catalogue](crate::catalogue) or the framework's default behaviour then applies. By default, the focused
+    /// widget gets the action.
+    fn act(&mut self, action: &Action, _cx: &mut Cx<'_, P>) -> bool {
+        self.part().is_some_and(|part| part.act(action))
+    }
 
     /// Draws the screen. Must not read a clock or do I/O.
     fn view(&self, model: &P::Model, area: Rect, canvas: &mut Canvas<'_>);

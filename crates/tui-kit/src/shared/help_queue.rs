@@ -9,7 +9,7 @@ use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use super::SharedScreens;
-use crate::action::{Action, Scope};
+use crate::action::Scope;
 use crate::operation::{Live, LiveData};
 use crate::program::Banner;
 use crate::remote::Remote;
@@ -119,10 +119,6 @@ fn needs_retry(live: &Live<HelpQueues>) -> bool {
 impl<P: FollowsQueues> Screen<P> for Watcher {
     fn about(&self, _model: &P::Model) -> About {
         About::new(&NO_KEYS, String::new())
-    }
-
-    fn act(&mut self, _action: &Action, _cx: &mut Cx<'_, P>) -> bool {
-        false
     }
 
     fn on(&mut self, event: Event<'_, P>, cx: &mut Cx<'_, P>) {

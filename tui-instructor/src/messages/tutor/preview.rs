@@ -2,7 +2,6 @@
 
 use lectern_frontend::features::messages::tutor::answer_labels;
 use lectern_proto::v1;
-use lectern_tui_kit::action::Action;
 use lectern_tui_kit::operation::Ticket;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::render_context::Canvas;
@@ -73,10 +72,6 @@ impl Screen<Instructor> for PreviewScreen {
             }
             _ => {}
         }
-    }
-
-    fn act(&mut self, action: &Action, _cx: &mut Cx<'_>) -> bool {
-        self.scroll.act(action)
     }
 
     fn part(&mut self) -> Option<&mut dyn Part> {

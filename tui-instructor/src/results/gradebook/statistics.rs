@@ -2,7 +2,6 @@
 
 use lectern_frontend::text::format;
 use lectern_proto::v1;
-use lectern_tui_kit::action::Action;
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{About, Screen};
@@ -14,7 +13,7 @@ use ratatui::text::{Line, Span};
 use super::Statistics;
 use super::keys::STATISTICS_SCOPE;
 use crate::app::model::{AssignmentRef, Model};
-use crate::app::program::{Cx, Instructor};
+use crate::app::program::Instructor;
 use crate::ui::labels;
 
 /// A course grade of 100%, in hundredths of a percent.
@@ -68,10 +67,6 @@ impl Screen<Instructor> for StatisticsScreen {
 
     fn queries(&mut self) -> Vec<&mut dyn LiveData<Instructor>> {
         vec![&mut self.value]
-    }
-
-    fn act(&mut self, _action: &Action, _cx: &mut Cx<'_>) -> bool {
-        false
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
