@@ -35,7 +35,6 @@ struct Names;
 
 impl Query for Names {
     type Output = Vec<Name>;
-    const EVENTS: &[v1::EventKind] = &[];
 
     async fn run(&self, _session: &Session) -> lectern_frontend::session::Result<Vec<Name>> {
         unreachable!("the tests answer it")

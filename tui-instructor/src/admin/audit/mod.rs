@@ -46,7 +46,6 @@ pub struct Accesses {
 
 impl Query for Accesses {
     type Output = Vec<v1::Access>;
-    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         session.list_at_most(self.limit, self.filter.clone()).await

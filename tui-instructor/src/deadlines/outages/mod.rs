@@ -55,7 +55,6 @@ pub struct OutageList {
 
 impl Query for CourseOutages {
     type Output = OutageList;
-    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let outages = Outages::default().run(session).await?;

@@ -2,7 +2,6 @@
 
 use clap::{Args, ValueEnum};
 use lectern_proto::v1;
-use lectern_proto::v1::EventKind;
 use serde_json::{Value, json};
 
 use crate::features::json;
@@ -111,7 +110,6 @@ pub struct Search(pub v1::SearchRequest);
 
 impl Query for Search {
     type Output = v1::SearchResponse;
-    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         session.call(self.0.clone()).await
