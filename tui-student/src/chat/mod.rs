@@ -28,6 +28,7 @@ use lectern_tui_kit::shared;
 use lectern_tui_kit::shared::discussion;
 use lectern_tui_kit::shared::discussion::ChangeResult;
 use lectern_tui_kit::subject::{FailedTest, Subject};
+use lectern_tui_kit::widgets::Part as _;
 use lectern_tui_kit::widgets::editor::Editor;
 use lectern_tui_kit::widgets::scroll::Scroll;
 use ratatui::layout::Rect;

@@ -7,7 +7,7 @@
 //!
 //! ```
 //! use lectern_tui_kit::chord::Chord;
-//! use lectern_tui_kit::widgets::{Outcome, editor::Editor};
+//! use lectern_tui_kit::widgets::{Outcome, Part, editor::Editor};
 //!
 //! let mut editor = Editor::new("first\n");
 //! let before = editor.revision();
@@ -58,28 +58,6 @@ pub struct Editor {
 impl Default for Editor {
     fn default() -> Self {
         Self::new("")
-    }
-}
-
-impl Part for Editor {
-    fn act(&mut self, action: &Action) -> bool {
-        Self::act(self, action)
-    }
-
-    fn text_focus(&self) -> bool {
-        Self::text_focus(self)
-    }
-
-    fn key(&mut self, key: KeyEvent) -> Outcome {
-        Self::key(self, key)
-    }
-
-    fn paste(&mut self, pasted: &str) {
-        Self::paste(self, pasted);
-    }
-
-    fn mouse(&mut self, event: MouseEvent) -> Outcome {
-        Self::mouse(self, event)
     }
 }
 
@@ -170,27 +148,6 @@ impl Editor {
         self.changed();
     }
 
-    /// Handles the undo and redo actions. Returns false for any other action.
-    pub fn act(&mut self, action: &Action) -> bool {
-        let area = self.area.get_mut();
-        let changed = match *action {
-            UNDO if self.read_only => false,
-            UNDO => {
-                area.undo()
-                    || self.replaced.take().is_some_and(|before| {
-                        *area = before;
-                        true
-                    })
-            }
-            REDO => !self.read_only && area.redo(),
-            _ => return false,
-        };
-        if changed {
-            self.changed();
-        }
-        true
-    }
-
     /// Returns a counter that increases with every edit. If the counter is unchanged, so is the text.
     pub fn revision(&self) -> u64 {
         self.revision
@@ -222,67 +179,10 @@ impl Editor {
         Some(format!("Too long by {}; {} can be sent.", format_size(excess), format_size(limit)))
     }
 
-    /// Returns true if keys are treated as text, which is the case unless the editor is read-only.
-    pub fn text_focus(&self) -> bool {
-        !self.read_only
-    }
-
-    /// Handles a key. Esc returns [`Outcome::Left`] and changes nothing.
-    pub fn key(&mut self, key: KeyEvent) -> Outcome {
-        let key = normalize_key(key);
-        if key.code == KeyCode::Esc {
-            return Outcome::Left;
-        }
-        if matches!(key.code, UNDO_KEY | REDO_KEY) {
-            let before = self.revision;
-            self.act(if key.code == UNDO_KEY { &UNDO } else { &REDO });
-            return if self.revision == before { Outcome::Ignored } else { Outcome::Changed };
-        }
-
-        let is_unsafe_char =
-            matches!(key.code, KeyCode::Char(letter) if text::clean_body(letter.encode_utf8(&mut [0; 4])).is_empty());
-        if is_unsafe_char || (self.read_only && !is_read_only_key(&key)) {
-            return Outcome::Ignored;
-        }
-        let before = self.view_state();
-        let selected = self.area.borrow().selection_range().is_some_and(|(start, end)| start != end);
-        let modified = match (key.code, key.modifiers) {
-            // Delete to the start of the line, as the other input fields do. By default, the text area treats ctrl-u as
-            // undo.
-            (KeyCode::Char('u'), KeyModifiers::CONTROL) => self.area.get_mut().delete_line_by_head(),
-            _ => self.area.get_mut().input(key),
-        };
-        if selected && is_copy_or_cut(&key) {
-            self.copied = Some(self.area.get_mut().yank_text());
-        }
-        if modified {
-            self.changed();
-        }
-        if modified || self.view_state() != before { Outcome::Changed } else { Outcome::Ignored }
-    }
-
     /// Returns the cursor, selection, scroll position and other state that can change without an edit to the text.
     fn view_state(&self) -> impl PartialEq + use<> {
         let area = self.area.borrow();
         (area.cursor(), area.selection_range(), area.scroll_offset(), self.refused.is_some())
-    }
-
-    /// Inserts pasted text, with control characters removed.
-    pub fn paste(&mut self, pasted: &str) {
-        if self.read_only {
-            return;
-        }
-        let pasted = text::clean_body(&pasted.replace("\r\n", "\n").replace('\r', "\n"));
-        if let Some(limit) = self.max_bytes
-            && self.len() + pasted.len() > limit.saturating_mul(2)
-        {
-            let (pasted, limit) = (format_size(pasted.len()), format_size(limit));
-            self.refused = Some(format!("A paste of {pasted} is too long. The limit is {limit}."));
-            return;
-        }
-        if self.area.get_mut().insert_str(pasted) {
-            self.changed();
-        }
     }
 
     /// Pastes on a new line below the text.
@@ -294,33 +194,6 @@ impl Editor {
 
         let line_break = if area.cursor().1 == 0 { "" } else { "\n" };
         self.paste(&format!("{line_break}{pasted}"));
-    }
-
-    /// Handles a mouse event: a click moves the cursor, dragging selects, and the wheel scrolls.
-    pub fn mouse(&mut self, event: MouseEvent) -> Outcome {
-        let drawn = self.drawn.get();
-        if !drawn.contains(Position::new(event.column, event.row)) {
-            return Outcome::Ignored;
-        }
-        let before = self.view_state();
-        let to_pointer = self.jump_to_pointer(event);
-        let area = self.area.get_mut();
-        match event.kind {
-            MouseEventKind::ScrollDown => area.scroll((WHEEL_ROWS, 0)),
-            MouseEventKind::ScrollUp => area.scroll((-WHEEL_ROWS, 0)),
-            MouseEventKind::Down(MouseButton::Left) => {
-                area.cancel_selection();
-                area.move_cursor(to_pointer);
-            }
-            MouseEventKind::Drag(MouseButton::Left) => {
-                if !area.is_selecting() {
-                    area.start_selection();
-                }
-                area.move_cursor(to_pointer);
-            }
-            _ => return Outcome::Ignored,
-        }
-        if self.view_state() == before { Outcome::Ignored } else { Outcome::Changed }
     }
 
     /// Returns a `CursorMove` that jumps to the text position under the mouse pointer.
@@ -409,6 +282,113 @@ impl Editor {
         let warn = canvas.ctx.theme.warn;
         canvas.line(Rect { y: area.bottom() - 1, height: 1, ..area }, Line::styled(notice, warn));
         Rect { height: area.height - 1, ..area }
+    }
+}
+
+impl Part for Editor {
+    /// Handles the undo and redo actions. Returns false for any other action.
+    fn act(&mut self, action: &Action) -> bool {
+        let area = self.area.get_mut();
+        let changed = match *action {
+            UNDO if self.read_only => false,
+            UNDO => {
+                area.undo()
+                    || self.replaced.take().is_some_and(|before| {
+                        *area = before;
+                        true
+                    })
+            }
+            REDO => !self.read_only && area.redo(),
+            _ => return false,
+        };
+        if changed {
+            self.changed();
+        }
+        true
+    }
+
+    /// Returns true if keys are treated as text, which is the case unless the editor is read-only.
+    fn text_focus(&self) -> bool {
+        !self.read_only
+    }
+
+    /// Handles a key. Esc returns [`Outcome::Left`] and changes nothing.
+    fn key(&mut self, key: KeyEvent) -> Outcome {
+        let key = normalize_key(key);
+        if key.code == KeyCode::Esc {
+            return Outcome::Left;
+        }
+        if matches!(key.code, UNDO_KEY | REDO_KEY) {
+            let before = self.revision;
+            self.act(if key.code == UNDO_KEY { &UNDO } else { &REDO });
+            return if self.revision == before { Outcome::Ignored } else { Outcome::Changed };
+        }
+
+        let is_unsafe_char =
+            matches!(key.code, KeyCode::Char(letter) if text::clean_body(letter.encode_utf8(&mut [0; 4])).is_empty());
+        if is_unsafe_char || (self.read_only && !is_read_only_key(&key)) {
+            return Outcome::Ignored;
+        }
+        let before = self.view_state();
+        let selected = self.area.borrow().selection_range().is_some_and(|(start, end)| start != end);
+        let modified = match (key.code, key.modifiers) {
+            // Delete to the start of the line, as the other input fields do. By default, the text area treats ctrl-u as
+            // undo.
+            (KeyCode::Char('u'), KeyModifiers::CONTROL) => self.area.get_mut().delete_line_by_head(),
+            _ => self.area.get_mut().input(key),
+        };
+        if selected && is_copy_or_cut(&key) {
+            self.copied = Some(self.area.get_mut().yank_text());
+        }
+        if modified {
+            self.changed();
+        }
+        if modified || self.view_state() != before { Outcome::Changed } else { Outcome::Ignored }
+    }
+
+    /// Inserts pasted text, with control characters removed.
+    fn paste(&mut self, pasted: &str) {
+        if self.read_only {
+            return;
+        }
+        let pasted = text::clean_body(&pasted.replace("\r\n", "\n").replace('\r', "\n"));
+        if let Some(limit) = self.max_bytes
+            && self.len() + pasted.len() > limit.saturating_mul(2)
+        {
+            let (pasted, limit) = (format_size(pasted.len()), format_size(limit));
+            self.refused = Some(format!("A paste of {pasted} is too long. The limit is {limit}."));
+            return;
+        }
+        if self.area.get_mut().insert_str(pasted) {
+            self.changed();
+        }
+    }
+
+    /// Handles a mouse event: a click moves the cursor, dragging selects, and the wheel scrolls.
+    fn mouse(&mut self, event: MouseEvent) -> Outcome {
+        let drawn = self.drawn.get();
+        if !drawn.contains(Position::new(event.column, event.row)) {
+            return Outcome::Ignored;
+        }
+        let before = self.view_state();
+        let to_pointer = self.jump_to_pointer(event);
+        let area = self.area.get_mut();
+        match event.kind {
+            MouseEventKind::ScrollDown => area.scroll((WHEEL_ROWS, 0)),
+            MouseEventKind::ScrollUp => area.scroll((-WHEEL_ROWS, 0)),
+            MouseEventKind::Down(MouseButton::Left) => {
+                area.cancel_selection();
+                area.move_cursor(to_pointer);
+            }
+            MouseEventKind::Drag(MouseButton::Left) => {
+                if !area.is_selecting() {
+                    area.start_selection();
+                }
+                area.move_cursor(to_pointer);
+            }
+            _ => return Outcome::Ignored,
+        }
+        if self.view_state() == before { Outcome::Ignored } else { Outcome::Changed }
     }
 }
 

@@ -12,7 +12,7 @@
 
 use std::ops::Range;
 
-use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseEvent};
+use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use ratatui::layout::{Position, Rect};
 use ratatui::text::{Line, Span};
 use unicode_segmentation::UnicodeSegmentation;
@@ -174,10 +174,6 @@ impl Part for LineInput {
     fn paste(&mut self, pasted: &str) {
         let lines: Vec<&str> = pasted.lines().filter(|line| !line.is_empty()).collect();
         self.insert(&text::clean(&lines.join(" ").replace('\t', " ")));
-    }
-
-    fn mouse(&mut self, _event: MouseEvent) -> Outcome {
-        Outcome::Ignored
     }
 }
 

@@ -76,5 +76,7 @@ pub trait Part {
     fn paste(&mut self, _pasted: &str) {}
 
     /// Handles a click or the mouse wheel. The event's position is in screen coordinates.
-    fn mouse(&mut self, event: MouseEvent) -> Outcome;
+    fn mouse(&mut self, _event: MouseEvent) -> Outcome {
+        Outcome::Ignored
+    }
 }

@@ -13,6 +13,7 @@ use lectern_tui_kit::program::{KitAnswer, concerns};
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{About, Cx, Event, KitWork, Screen, Tone, Unsaved, UserInput};
+use lectern_tui_kit::widgets::Part as _;
 use lectern_tui_kit::widgets::editor::Editor;
 use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;

@@ -26,10 +26,10 @@ use crate::render_context::{Canvas, RenderContext, is_short};
 use crate::screen::{About, Cx, Event, KitWork, Screen, Tone, Unsaved, UserInput};
 use crate::shared::{SharedScreens, material};
 use crate::subject::Subject;
-use crate::widgets::Outcome;
 use crate::widgets::editor::Editor;
 use crate::widgets::preview::MIN_SPLIT_WIDTH;
 use crate::widgets::scroll::Scroll;
+use crate::widgets::{Outcome, Part as _};
 use crate::{placeholders, shared};
 
 /// Moves the focus to the reply editor.

@@ -3,7 +3,7 @@
 
 use std::path::PathBuf;
 
-use crossterm::event::{KeyEvent, MouseEvent};
+use crossterm::event::KeyEvent;
 use lectern_proto::v1;
 use ratatui::layout::Rect;
 use ratatui::text::Line;
@@ -228,10 +228,6 @@ impl Part for Saver {
         if let Some((line, _)) = &mut self.prompt {
             line.paste(pasted);
         }
-    }
-
-    fn mouse(&mut self, _event: MouseEvent) -> Outcome {
-        Outcome::Ignored
     }
 }
 
