@@ -4,7 +4,6 @@ use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{CheckInRequest, CheckInResponse};
 use tonic::{Request, Response, Status};
 
-use super::quizzes::is_wrong_code;
 use crate::services::Api;
 use crate::services::metadata::Caller;
 
@@ -22,12 +21,7 @@ impl Api {
     /// Handles a student's attendance check-in. Runs on the leader. Wrong codes are throttled, because a room code has
     /// only six digits.
     async fn check_in_here(&self, caller: &Caller, request: CheckInRequest) -> Result<CheckInResponse, Status> {
-        let user_id = self.query(caller, |view| Ok(view.actor.user()?.user_id.clone())).await?;
-        let guess = self.begin_code_guess(caller, "room", &user_id)?;
-        let result = self.write_here(caller, request, Body::CheckIn).await;
-        if !result.as_ref().is_err_and(is_wrong_code) {
-            guess.refund();
-        }
-        result
+        let guess = self.begin_code_guess(caller, "room").await?;
+        guess.finish_write(self.write_here(caller, request, Body::CheckIn).await)
     }
 }

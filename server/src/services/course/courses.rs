@@ -81,9 +81,8 @@ impl Api {
         caller: &Caller,
         request: v1::JoinCourseRequest,
     ) -> Result<v1::JoinCourseResponse, Status> {
-        let user_id = self.query(caller, |view| Ok(view.actor.user()?.user_id.clone())).await?;
         let code_hash = secrets::code_hash(&request.code).to_vec();
-        let guess = self.begin_code_guess(caller, "join", &user_id)?;
+        let guess = self.begin_code_guess(caller, "join").await?;
         let query_hash = code_hash.clone();
         let is_valid = self.query(caller, move |view| join_codes::is_accepted(view, &query_hash)).await;
         if matches!(is_valid, Ok(false)) {

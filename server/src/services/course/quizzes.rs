@@ -1,10 +1,8 @@
 //! The gRPC service for quizzes: the question bank, quiz settings, attempts, regrades and statistics.
 
-use lectern_lms::Reason;
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{StartQuizAttemptRequest, StartQuizAttemptResponse};
 use tonic::{Request, Response, Status};
-use tonic_types::StatusExt as _;
 
 use crate::services::Api;
 use crate::services::metadata::Caller;
@@ -30,16 +28,7 @@ impl Api {
         if request.access_code.trim().is_empty() {
             return self.write_here(caller, request, Body::StartQuizAttempt).await;
         }
-        let user_id = self.query(caller, |view| Ok(view.actor.user()?.user_id.clone())).await?;
-        let guess = self.begin_code_guess(caller, "quiz", &user_id)?;
-        let result = self.write_here(caller, request, Body::StartQuizAttempt).await;
-        if !result.as_ref().is_err_and(is_wrong_code) {
-            guess.refund();
-        }
-        result
+        let guess = self.begin_code_guess(caller, "quiz").await?;
+        guess.finish_write(self.write_here(caller, request, Body::StartQuizAttempt).await)
     }
-}
-
-pub(in crate::services) fn is_wrong_code(status: &Status) -> bool {
-    status.get_details_error_info().is_some_and(|info| info.reason == Reason::WrongAccessCode.as_str())
 }

@@ -14,6 +14,7 @@ use lectern_proto::v1;
 use prost::Message as _;
 use subtle::ConstantTimeEq as _;
 use tonic::{Request, Response, Status};
+use tonic_types::StatusExt as _;
 
 use super::passwords;
 use super::secrets::{self, Secret};
@@ -255,12 +256,12 @@ impl Api {
     }
 
     /// Counts a signed-in user's guess of a join code or quiz access code. Fails if the user is being throttled.
-    pub(in crate::services) fn begin_code_guess(
+    pub(in crate::services) async fn begin_code_guess(
         &self,
         caller: &Caller,
         code_kind: &str,
-        user_id: &str,
     ) -> Result<Guess<'_>, Status> {
+        let user_id = self.query(caller, |view| Ok(view.actor.user()?.user_id.clone())).await?;
         self.count_guess(caller, format!("{code_kind} {user_id}"), &self.codes_per_address)
     }
 
@@ -297,6 +298,14 @@ impl Guess<'_> {
         result
     }
 
+    /// Refunds the guess unless the write was refused for a wrong code. Returns the result unchanged.
+    pub(in crate::services) fn finish_write<T>(self, result: Result<T, Status>) -> Result<T, Status> {
+        if !result.as_ref().is_err_and(is_wrong_access_code) {
+            self.refund();
+        }
+        result
+    }
+
     /// Removes this guess from the count. Earlier wrong guesses stay counted.
     pub(in crate::services) fn refund(self) {
         let mut login_throttle = self.api.login_throttle.lock().unwrap_or_else(PoisonError::into_inner);
@@ -314,6 +323,10 @@ fn wrong_code() -> Status {
         "username or code is wrong, or the code was used or has expired; sign in with your password, or ask your \
          instructor or an administrator for a new code",
     )
+}
+
+fn is_wrong_access_code(status: &Status) -> bool {
+    status.get_details_error_info().is_some_and(|info| info.reason == Reason::WrongAccessCode.as_str())
 }
 
 fn is_code_valid(record: &UserRecord, code_hash: &[u8], now_ms: i64) -> bool {
