@@ -53,7 +53,7 @@ async fn save(assignment: &AssignmentRef, text: String, base_revision: u64, sess
 }
 
 async fn list(assignment: &AssignmentRef, session: &Session) -> Result<()> {
-    let revisions = DraftRevisions(assignment.clone()).run(session).await?;
+    let revisions = assignment.request::<DraftRevisions>().run(session).await?;
     let value = json::list("revisions", revisions.iter().map(json::draft).collect());
     session.show(value, || {
         let rows = revisions.iter().map(|draft| {

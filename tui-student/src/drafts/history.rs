@@ -39,7 +39,7 @@ impl Listing<Student> for History {
     }
 
     fn list(&self) -> Rows<Self> {
-        LiveTable::new(DraftRevisions(self.assignment_ref.clone()), table(), "the versions")
+        LiveTable::new(self.assignment_ref.request(), table(), "the versions")
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {

@@ -13,9 +13,8 @@ pub mod version;
 use std::fmt;
 
 use lectern_client::Reason;
-use lectern_frontend::session::{Query, Result, Session};
+use lectern_frontend::session::{All, Query, Result, Session};
 use lectern_proto::v1;
-use lectern_proto::v1::EventKind;
 pub use local::{Drafts, LOST_REVISION, LocalDraft, contains_text};
 
 use crate::app::model::AssignmentRef;
@@ -73,18 +72,4 @@ impl Query for DraftVersion {
 }
 
 /// The revisions of a draft, latest first.
-#[derive(Clone, Debug, PartialEq)]
-pub struct DraftRevisions(pub AssignmentRef);
-
-impl Query for DraftRevisions {
-    type Output = Vec<v1::DraftRevision>;
-    const EVENTS: &[EventKind] = &[EventKind::Draft];
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.0.course)
-    }
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        session.list(self.0.request::<v1::ListDraftRevisionsRequest>()).await
-    }
-}
+pub type DraftRevisions = All<v1::ListDraftRevisionsRequest>;

@@ -40,7 +40,7 @@ async fn update(request: v1::UpdateTicketRequest, session: &Session) -> Result<(
 
 /// Refuses the staff if anybody waits, because they are sent everybody's tickets.
 async fn read_as_student(course: &str, session: &Session) -> Result<v1::GetHelpQueueResponse> {
-    let found = HelpQueues(course.to_owned()).run(session).await?;
+    let found = HelpQueues::of(course).run(session).await?;
     if found.tickets.is_empty() {
         return Ok(found);
     }
@@ -229,7 +229,7 @@ async fn await_turn(course: &str, mut ticket: v1::Ticket, session: &Session) -> 
         }
 
         patience = READ_INTERVAL;
-        match HelpQueues(course.to_owned()).run(session).await {
+        match HelpQueues::of(course).run(session).await {
             Ok(found) => {
                 let ended = || refusal(wording::no_queue(course, &found));
                 ticket = found.tickets.first().or(found.ended.as_ref()).cloned().ok_or_else(ended)?;

@@ -287,5 +287,5 @@ fn typing_keeps_one_search_in_flight() {
     harness.keys("F");
     harness.type_text("sort");
     settle(&mut harness);
-    assert_eq!(harness.sent().into_iter().map(|Search(request)| request.query).collect::<Vec<_>>(), ["s", "sort"]);
+    assert_eq!(harness.sent::<Search>().into_iter().map(|request| request.query).collect::<Vec<_>>(), ["s", "sort"]);
 }

@@ -92,7 +92,7 @@ impl Watcher {
     }
 
     fn follow(&mut self, course: &str) -> &mut Live<HelpQueues> {
-        self.followed.entry(course.to_owned()).or_insert_with(|| Live::new(HelpQueues(course.to_owned())))
+        self.followed.entry(course.to_owned()).or_insert_with(|| Live::new(HelpQueues::of(course)))
     }
 
     fn follow_top<P: FollowsQueues>(&mut self, top: &'static Scope, cx: &mut Cx<'_, P>) {

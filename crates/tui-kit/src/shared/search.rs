@@ -233,7 +233,7 @@ impl<P: SharedScreens> Screen<P> for SearchScreen<P> {
 }
 
 fn find(course: &str, words: &str) -> Search {
-    Search(v1::SearchRequest { query: words.into(), course: course.into(), limit: MAX_HITS, ..Default::default() })
+    Search { query: words.into(), course: course.into(), limit: MAX_HITS, ..Default::default() }
 }
 
 fn columns() -> Vec<Column<v1::SearchHit>> {

@@ -54,7 +54,7 @@ pub async fn run(command: QueueCommand, session: &Session) -> Result<()> {
 
 async fn open(course: &str, place: String, seconds: u32, session: &Session) -> Result<()> {
     // The server judges the closing time by its own clock.
-    let now_ms = HelpQueues(course.to_owned()).run(session).await?.now_ms;
+    let now_ms = HelpQueues::of(course).run(session).await?.now_ms;
     let closes_at_ms = now_ms + i64::from(seconds) * 1_000;
     let opened = session.call(v1::OpenHelpQueueRequest { course: course.to_owned(), place, closes_at_ms }).await?;
 
@@ -66,7 +66,7 @@ async fn open(course: &str, place: String, seconds: u32, session: &Session) -> R
 }
 
 async fn list(course: &str, session: &Session) -> Result<()> {
-    let found = HelpQueues(course.to_owned()).run(session).await?;
+    let found = HelpQueues::of(course).run(session).await?;
     let mut value = tickets_json(&found.tickets);
     value["queues"] = found.queues.iter().map(queue_json).collect();
 
@@ -134,7 +134,7 @@ async fn handle_tickets(args: TicketsArgs, action: TicketAction, session: &Sessi
 
 async fn check_off(course: &str, number: Option<u64>, session: &Session) -> Result<()> {
     let me = session.call(v1::WhoAmIRequest {}).await?.user.unwrap_or_default().username;
-    let mut tickets = HelpQueues(course.to_owned()).run(session).await?.tickets;
+    let mut tickets = HelpQueues::of(course).run(session).await?.tickets;
     tickets.retain(|ticket| match number {
         Some(number) => ticket.number == number,
         None => ticket.state() == TicketState::Taken && ticket.helper.as_ref().is_some_and(|it| it.username == me),

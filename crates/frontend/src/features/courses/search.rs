@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::features::json;
 use crate::session::args::CourseArg;
-use crate::session::{Query, Result, Session};
+use crate::session::{Result, Session};
 use crate::text;
 
 /// The search terms and filters.
@@ -58,7 +58,7 @@ pub async fn run(args: SearchArgs, session: &Session) -> Result<()> {
         kinds: args.kind.into_iter().map(|kind| v1::SearchKind::from(kind).into()).collect(),
         limit: args.limit,
     };
-    let found = Search(request).run(session).await?;
+    let found = session.call(request).await?;
     let mut value = json::list("hits", found.hits.iter().map(hit_json).collect());
     value["incomplete"] = found.incomplete.into();
     session.show(value, || {
@@ -105,16 +105,7 @@ fn hit_json(hit: &v1::SearchHit) -> Value {
 }
 
 /// The hits of a search, best first.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Search(pub v1::SearchRequest);
-
-impl Query for Search {
-    type Output = v1::SearchResponse;
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        session.call(self.0.clone()).await
-    }
-}
+pub type Search = v1::SearchRequest;
 
 #[cfg(test)]
 mod tests {

@@ -1,31 +1,16 @@
 //! The help queue for office hours: its query, and the wording and JSON that students and staff share.
 
-use lectern_proto::v1::{self, EventKind, TicketState};
+use lectern_proto::v1::{self, TicketState};
 use serde_json::{Value, json};
 
 use crate::features::checks::check;
 use crate::features::json;
-use crate::session::{Query, Result, Session};
 use crate::text::{self as text, format, zone};
 
 const MINUTE_MS: i64 = 60_000;
 
-/// The current queues of the course with this slug, and the tickets that the user may see.
-#[derive(Clone, Debug, PartialEq)]
-pub struct HelpQueues(pub String);
-
-impl Query for HelpQueues {
-    type Output = v1::GetHelpQueueResponse;
-    const EVENTS: &[EventKind] = &[EventKind::HelpQueue, EventKind::HelpPosition, EventKind::Course];
-
-    fn course(&self) -> Option<&str> {
-        Some(&self.0)
-    }
-
-    async fn run(&self, session: &Session) -> Result<Self::Output> {
-        session.call(v1::GetHelpQueueRequest { course: self.0.clone() }).await
-    }
-}
+/// The current queues of a course, and the tickets that the user may see.
+pub type HelpQueues = v1::GetHelpQueueRequest;
 
 /// Returns the number of students who wait in any of these queues.
 pub fn waiting(queues: &[v1::HelpQueue]) -> u32 {

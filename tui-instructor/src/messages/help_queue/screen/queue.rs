@@ -43,7 +43,7 @@ impl HelpQueueScreen {
     pub fn new(course: &str) -> Self {
         let table = Table::new(columns(), |ticket: &v1::Ticket| ticket.number.to_string(), "");
         let tickets = |found: &v1::GetHelpQueueResponse| found.tickets.clone();
-        let rows = LiveTable::with_rows(HelpQueues(course.to_owned()), table, "the queue", tickets);
+        let rows = LiveTable::with_rows(HelpQueues::of(course), table, "the queue", tickets);
         Self { course: course.to_owned(), rows, sending: Ticket::default() }
     }
 

@@ -59,7 +59,7 @@ impl TicketScreen {
             course: course.to_owned(),
             number: None,
             ticket: None,
-            queues: Live::new(HelpQueues(course.to_owned())),
+            queues: Live::new(HelpQueues::of(course)),
             details: Live::default(),
             layout: RefCell::default(),
             sending: Ticket::default(),
