@@ -35,6 +35,7 @@ struct Names;
 
 impl Query for Names {
     type Output = Vec<Name>;
+    const EVENTS: &[v1::EventKind] = &[];
 
     async fn run(&self, _session: &Session) -> lectern_frontend::session::Result<Vec<Name>> {
         unreachable!("the tests answer it")

@@ -2,6 +2,7 @@
 
 use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1;
+use lectern_proto::v1::EventKind;
 use lectern_tui_kit::place::{ASSIGNMENT, COURSE, PERSON, Place, STUDENT, TAB, THREAD};
 use lectern_tui_kit::shared::SharedScreens as _;
 use lectern_tui_kit::shared::courses::{self, CourseRow};
@@ -37,6 +38,7 @@ pub struct Directory {
 
 impl Query for Directory {
     type Output = Contents;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let roster = Roster::of(&self.course);

@@ -27,7 +27,7 @@ use lectern_frontend::files::scratch::Scratch;
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::session::{All, Change, Error, Query, Result, Session};
 use lectern_proto::PUBLIC_TESTS;
-use lectern_proto::v1;
+use lectern_proto::v1::{self, EventKind};
 
 use crate::gate::{self, Pass};
 
@@ -49,6 +49,7 @@ pub struct Check {
 
 impl Query for Check {
     type Output = Option<v1::Check>;
+    const EVENTS: &[EventKind] = &[];
 
     fn course(&self) -> Option<&str> {
         Some(&self.hw.course)

@@ -35,6 +35,7 @@ pub struct Agenda {
 
 impl Query for Agenda {
     type Output = CourseAgenda;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let assignments = Assignments { course: self.course.clone() }.run(session).await?;
@@ -62,6 +63,7 @@ pub struct Charts {
 
 impl Query for Charts {
     type Output = ChartData;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let statistics = session.call(self.hw.request::<v1::GetStatisticsRequest>());

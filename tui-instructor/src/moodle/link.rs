@@ -13,7 +13,7 @@ use lectern_frontend::lti::{Address, Certificates, Moodle, Network, PrivateKey, 
 use lectern_frontend::session::args::CourseArg;
 use lectern_frontend::session::{Change, Error, Query, Result, Session};
 use lectern_frontend::text;
-use lectern_proto::v1;
+use lectern_proto::v1::{self, EventKind};
 use serde::{Deserialize, Serialize};
 
 use super::failed;
@@ -153,6 +153,7 @@ pub struct ReadLink {
 
 impl Query for ReadLink {
     type Output = LinkState;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<LinkState> {
         let file = LinkFile::of(&self.course, session).await?;
@@ -169,6 +170,7 @@ pub struct IsLinked {
 
 impl Query for IsLinked {
     type Output = bool;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<bool> {
         let link = ReadLink { course: self.course.clone() };

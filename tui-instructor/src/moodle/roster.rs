@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, HashSet};
 use lectern_frontend::lti::Member;
 use lectern_frontend::session::{Change, Error, Query, Result, Session};
 use lectern_frontend::text;
-use lectern_proto::v1::{self, EnrollmentState, ImportAction};
+use lectern_proto::v1::{self, EnrollmentState, EventKind, ImportAction};
 use lectern_tables::sis::{Enrollment, Note, People, Person};
 
 use super::matching::{self, Matching, is_called, is_student};
@@ -260,6 +260,7 @@ fn person(line: u64, member: &Member) -> Person {
 
 impl Query for CompareRoster {
     type Output = Preview<Enrol>;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let RosterPlan { change, outcome, notes } = self.plan(session).await?;

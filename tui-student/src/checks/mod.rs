@@ -18,6 +18,7 @@ use lectern_diagnosis::SourceFile;
 use lectern_frontend::features::checks::check;
 use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1;
+use lectern_proto::v1::EventKind;
 use lectern_tui_kit::subject::FailedTest;
 
 use crate::app::model::AssignmentRef;
@@ -29,6 +30,7 @@ pub struct TestResults(pub AssignmentRef);
 
 impl Query for TestResults {
     type Output = Option<v1::Check>;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         check::get(&self.0, "", 0, session).await
@@ -46,6 +48,7 @@ pub struct TestedFiles {
 
 impl Query for TestedFiles {
     type Output = Vec<SourceFile>;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         match self.folder.clone() {

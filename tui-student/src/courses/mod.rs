@@ -95,6 +95,7 @@ pub struct SavedAssignment(pub AssignmentRef);
 
 impl Query for SavedAssignment {
     type Output = Option<v1::Assignment>;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         Ok(offline::assignment(session, &self.0).await)

@@ -62,6 +62,7 @@ pub struct DraftVersion(pub AssignmentRef, pub OtherVersion);
 
 impl Query for DraftVersion {
     type Output = Option<v1::DraftRevision>;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         match self.1 {

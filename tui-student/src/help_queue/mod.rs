@@ -14,7 +14,7 @@ use lectern_client::LocalFile;
 use lectern_frontend::features::checks::remote_tests::RemoteRun;
 use lectern_frontend::features::coursework::starter;
 use lectern_frontend::session::{Change, Query, Result, Session, guest};
-use lectern_proto::v1::{self, TicketState};
+use lectern_proto::v1::{self, EventKind, TicketState};
 
 use crate::app::model::AssignmentRef;
 use crate::ui::in_background;
@@ -68,6 +68,7 @@ pub struct Sharing {
 
 impl Query for Topic {
     type Output = Sharing;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Sharing> {
         let preview = self.preview(session).await?;

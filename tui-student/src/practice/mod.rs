@@ -65,6 +65,7 @@ pub struct Suggestion {
 
 impl Query for WeakestTopic {
     type Output = Option<Suggestion>;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let mut suggestions = Vec::new();
@@ -83,6 +84,7 @@ pub struct PracticeSettings(pub String);
 
 impl Query for PracticeSettings {
     type Output = v1::ListMasteryResponse;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         session.call(v1::ListMasteryRequest { course: self.0.clone(), page_size: 1, ..Default::default() }).await
@@ -99,6 +101,7 @@ pub struct NextQuestion {
 
 impl Query for NextQuestion {
     type Output = v1::PracticeQuestion;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let Self { course, topic } = self.clone();
@@ -122,6 +125,7 @@ pub struct Passage {
 
 impl Query for Passage {
     type Output = Option<v1::Excerpt>;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         if let Some(source) = &self.source {

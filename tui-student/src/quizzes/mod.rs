@@ -39,6 +39,7 @@ pub struct QuizAttempt(pub AssignmentRef, pub u32);
 
 impl Query for QuizAttempt {
     type Output = (v1::QuizAttempt, i64);
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         quiz::attempt(&self.0, self.1, "", session).await

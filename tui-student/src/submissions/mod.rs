@@ -68,6 +68,7 @@ pub struct SaveReceipt(pub AssignmentRef, pub u32);
 
 impl Query for SaveReceipt {
     type Output = PathBuf;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let Self(AssignmentRef { course, assignment }, attempt) = self;

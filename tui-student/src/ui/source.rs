@@ -9,6 +9,7 @@ use lectern_client::read_regular;
 use lectern_frontend::features::coursework::source::{Source, comments_on};
 use lectern_frontend::session::{Query, Result, Session};
 use lectern_proto::v1;
+use lectern_proto::v1::EventKind;
 use lectern_tui_kit::action::Action;
 use lectern_tui_kit::operation::{Live, LiveData};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
@@ -74,6 +75,7 @@ const MAX_SHOWN_BYTES: u64 = 4 << 20;
 
 impl Query for Document {
     type Output = Source;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Source> {
         match self.clone() {

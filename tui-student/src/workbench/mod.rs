@@ -28,6 +28,7 @@ pub struct WorkingFolder(pub AssignmentRef);
 
 impl Query for WorkingFolder {
     type Output = Option<PathBuf>;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         Ok(starter::locate(&self.0, session).await)
@@ -83,6 +84,7 @@ pub struct UnmergedStarter(pub AssignmentRef, pub PathBuf);
 
 impl Query for UnmergedStarter {
     type Output = Report;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, _session: &Session) -> Result<Self::Output> {
         let Self(name, folder) = self.clone();
@@ -101,6 +103,7 @@ pub struct FolderChange {
 
 impl Query for FolderChange {
     type Output = Vec<WorkFile>;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, _session: &Session) -> Result<Self::Output> {
         folder::watch(&self.folder, self.known.clone()).await
@@ -113,6 +116,7 @@ pub struct FolderPaths(pub AssignmentRef, pub PathBuf);
 
 impl Query for FolderPaths {
     type Output = FolderWork;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, _session: &Session) -> Result<Self::Output> {
         folder::paths_to_submit(self.1.clone(), &self.0).await
@@ -125,6 +129,7 @@ pub struct FolderDigests(pub AssignmentRef, pub PathBuf);
 
 impl Query for FolderDigests {
     type Output = Vec<v1::FileDeclaration>;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, _session: &Session) -> Result<Self::Output> {
         folder::digests(&self.1, &self.0).await
@@ -143,6 +148,7 @@ pub struct LocalTests {
 
 impl Query for LocalTests {
     type Output = v1::Check;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let name = &self.assignment_ref;
@@ -166,6 +172,7 @@ pub struct RemoteTests(pub AssignmentRef, pub PathBuf);
 
 impl Query for RemoteTests {
     type Output = v1::PublicRun;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let Self(name, path) = self;

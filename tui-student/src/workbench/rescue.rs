@@ -6,7 +6,7 @@ use std::time::SystemTime;
 use lectern_frontend::features::coursework::sitting::Sitting;
 use lectern_frontend::features::coursework::{assignment, offline, starter, starter_update, timed};
 use lectern_frontend::session::{Error, Query, Result, Session, guest};
-use lectern_proto::v1::{self, SubmissionType};
+use lectern_proto::v1::{self, EventKind, SubmissionType};
 
 use super::folder;
 use crate::app::model::AssignmentRef;
@@ -20,6 +20,7 @@ pub struct UnsentWork(pub Sitting);
 
 impl Query for UnsentWork {
     type Output = Vec<PathBuf>;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let name = self.0.name();

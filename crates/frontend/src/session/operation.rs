@@ -21,8 +21,8 @@ pub trait Query: Clone + Debug + 'static {
     /// The result.
     type Output: Send + 'static;
 
-    /// The events after which the result may be out of date. A query without any is not reloaded on events.
-    const EVENTS: &[v1::EventKind] = &[];
+    /// The events after which the result may be out of date.
+    const EVENTS: &[v1::EventKind];
 
     /// Returns the slug of the only course whose events matter, if there is one.
     fn course(&self) -> Option<&str> {

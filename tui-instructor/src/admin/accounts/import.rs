@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use lectern_frontend::session::{Query, Result, Session};
-use lectern_proto::v1;
+use lectern_proto::v1::{self, EventKind};
 use lectern_tables::sis::{Note, read_people};
 
 use crate::app::Cx;
@@ -29,6 +29,7 @@ pub struct PreviewImport {
 
 impl Query for PreviewImport {
     type Output = Preview<v1::ImportUsersRequest>;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let (change, notes) = read(&self.file, false)?;

@@ -46,6 +46,7 @@ pub struct Accesses {
 
 impl Query for Accesses {
     type Output = Vec<v1::Access>;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         session.list_at_most(self.limit, self.filter.clone()).await

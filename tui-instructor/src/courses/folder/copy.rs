@@ -84,6 +84,7 @@ pub struct PreviewCopy(pub CopyOptions);
 
 impl Query for PreviewCopy {
     type Output = Preview<CopyOptions>;
+    const EVENTS: &[v1::EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let (Summary { due, zone, first_day, lost_regrades }, _) = Box::pin(dry_run(&self.0, session)).await?;

@@ -22,6 +22,7 @@ pub struct Source(pub v1::FileRef);
 
 impl Query for Source {
     type Output = String;
+    const EVENTS: &[v1::EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let bytes = download_bytes(&self.0, session).await?;

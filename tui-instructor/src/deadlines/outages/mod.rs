@@ -55,6 +55,7 @@ pub struct OutageList {
 
 impl Query for CourseOutages {
     type Output = OutageList;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let outages = Outages::default().run(session).await?;

@@ -4,8 +4,8 @@ use std::path::PathBuf;
 
 use lectern_frontend::session::{Query, Result, Session};
 use lectern_frontend::text::format::points;
-use lectern_proto::v1;
 use lectern_proto::v1::change_grades_request::What;
+use lectern_proto::v1::{self, EventKind};
 use lectern_tables::sis::Excuse;
 use lectern_tui_kit::operation::Ticket;
 
@@ -26,6 +26,7 @@ pub struct PreviewChange {
 
 impl Query for PreviewChange {
     type Output = Preview<BulkChange>;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let mut change = self.change.clone();

@@ -9,7 +9,7 @@ use lectern_frontend::features::coursework::transfer;
 use lectern_frontend::files::{archive, path_lock};
 use lectern_frontend::session::{Error, OptionalRead as _, Query, Result, Session};
 use lectern_frontend::text;
-use lectern_proto::v1;
+use lectern_proto::v1::{self, EventKind};
 use lectern_tui_kit::remote::Failure;
 
 use crate::app::model::WorkRef;
@@ -74,6 +74,7 @@ pub struct Attempt {
 
 impl Query for Attempt {
     type Output = Work;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let work_ref = &self.work_ref;
@@ -131,6 +132,7 @@ pub struct FileContent {
 
 impl Query for FileContent {
     type Output = FileText;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let file = &self.file;

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::session::{Query, Result, Session};
+use lectern_proto::v1::EventKind;
 
 use super::export::{self, RESULT};
 use super::identical::{self, IdenticalFile};
@@ -61,6 +62,7 @@ pub struct ListedPair {
 
 impl Query for CompareOptions {
     type Output = Comparison;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Comparison> {
         compare(self, session).await

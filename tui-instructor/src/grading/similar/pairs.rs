@@ -12,7 +12,7 @@ use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::session::{Error, Query, Result, Session};
 use lectern_frontend::text;
 use lectern_proto::CASE_TITLE_PREFIX;
-use lectern_proto::v1;
+use lectern_proto::v1::{self, EventKind};
 
 use super::layout::{self, ComparedSubmission};
 use super::report::{LineRange, Pair, Passage, Report};
@@ -41,6 +41,7 @@ pub struct Passages {
 
 impl Query for Passages {
     type Output = PairDetails;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let Self { result, hw: assignment, number } = self;

@@ -10,7 +10,7 @@ use lectern_frontend::features::coursework::{submission, transfer};
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::session::{Error, Query, Result, Session};
 use lectern_frontend::text;
-use lectern_proto::v1;
+use lectern_proto::v1::{self, EventKind};
 use serde_json::{Value, json};
 use similar::TextDiff;
 
@@ -65,6 +65,7 @@ pub struct Changes {
 
 impl Query for Changes {
     type Output = Diff;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         load(&self.work_ref.hw, &self.work_ref.user, self.base, self.to, session).await

@@ -5,7 +5,7 @@ use lectern_frontend::features::checks::check;
 use lectern_frontend::features::coursework::source::Source;
 use lectern_frontend::features::messages::threads::{Conversation, ThreadMessages};
 use lectern_frontend::session::{OptionalRead as _, Query, Result, Session};
-use lectern_proto::v1;
+use lectern_proto::v1::{self, EventKind};
 
 /// The number of files whose content is shown.
 const MAX_FILES: usize = 10;
@@ -52,6 +52,7 @@ impl Details {
 
 impl Query for TicketDetails {
     type Output = Details;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Details> {
         let found = session.call(v1::GetTicketRequest { course: self.course.clone(), number: self.number }).await?;

@@ -15,7 +15,7 @@ use lectern_client::Reason;
 use lectern_frontend::session::{Error, Query, Result, Session};
 use lectern_frontend::text::clean;
 use lectern_proto::v1::ask_event::Event;
-use lectern_proto::v1::{self, ExplanationStyle};
+use lectern_proto::v1::{self, EventKind, ExplanationStyle};
 
 const DEFAULT_DAYS: u32 = 7;
 const NOBODY_STUCK: &str = "No failed tests, difficult topics or unanswered questions.";
@@ -121,6 +121,7 @@ pub struct Preview {
 
 impl Query for Preview {
     type Output = v1::ThreadMessage;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let style = match self.persona {

@@ -10,6 +10,7 @@ use lectern_client::Reason;
 use lectern_frontend::lti::Moodle;
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::session::{Change, Error, Query, Result, Session};
+use lectern_proto::v1::EventKind;
 pub use plan::{ColumnPlan, Plan, ScoreChange};
 pub use send::Report;
 use snapshot::SnapshotFile;
@@ -72,6 +73,7 @@ impl CompareGrades {
 
 impl Query for CompareGrades {
     type Output = Plan;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Plan> {
         self.plan(&link::connect(&self.scope.course, session).await?, session).await

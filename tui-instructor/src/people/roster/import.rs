@@ -1,7 +1,7 @@
 //! The roster import as the preview screen runs it.
 
 use lectern_frontend::session::{Change, Query, Result, Session};
-use lectern_proto::v1;
+use lectern_proto::v1::{self, EventKind};
 
 use super::registrar::{self, RosterImportOptions, RosterImportPlan};
 use crate::app::Cx;
@@ -15,6 +15,7 @@ pub struct PreviewImport(pub RosterImportOptions);
 
 impl Query for PreviewImport {
     type Output = Preview<ImportRosters>;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let RosterImportPlan { rosters, response, mut notes, caveat, .. } = registrar::plan(&self.0, session).await?;

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use lectern_frontend::session::{Query, Result, Session};
-use lectern_proto::v1;
+use lectern_proto::v1::{self, EventKind};
 use lectern_tables::sis::{Course, EmptyTeam, Note, read_teams};
 
 use super::Teams;
@@ -78,6 +78,7 @@ pub struct PreviewImport {
 
 impl Query for PreviewImport {
     type Output = Preview<v1::ImportTeamsRequest>;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let file = TeamFile::read(&self.teams, &self.file, self.fill_down, &self.group_prefix, false, session).await?;

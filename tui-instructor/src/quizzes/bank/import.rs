@@ -7,6 +7,7 @@ use lectern_client::{Reason, open_regular};
 use lectern_course::questions::{Format, Imported, Note, Question, read_question_bytes, read_questions};
 use lectern_frontend::session::{Error, Query, Result, Session, input};
 use lectern_proto::v1;
+use lectern_proto::v1::EventKind;
 
 use crate::app::Cx;
 use crate::ui::import::{Import, Preview, report};
@@ -105,6 +106,7 @@ pub struct PreviewImport {
 
 impl Query for PreviewImport {
     type Output = Preview<v1::CreateItemsRequest>;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let mut imported = read(&self.course, &self.file, None, &self.topics, self.difficulty, session).await?;

@@ -57,6 +57,7 @@ pub struct Attempt {
 
 impl Query for Attempt {
     type Output = v1::QuizAttempt;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         Ok(quiz::attempt(&self.hw, self.number, &self.user, session).await?.0)

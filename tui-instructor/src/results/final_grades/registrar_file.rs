@@ -7,7 +7,7 @@ use futures_util::future::try_join;
 use lectern_frontend::session::{Error, Query, Result, Session};
 use lectern_frontend::text;
 use lectern_grading::{Percent, contract};
-use lectern_proto::v1;
+use lectern_proto::v1::{self, EventKind};
 use lectern_tables::sis::{Person, read_people};
 
 use super::Report;
@@ -26,6 +26,7 @@ pub struct Exported {
 
 impl Query for Exported {
     type Output = (v1::GetFinalGradesResponse, Option<String>);
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let report = Report::settled(&self.course, session).await?;
@@ -47,6 +48,7 @@ pub struct Completed {
 
 impl Query for Completed {
     type Output = Preview<SaveFile>;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let report = Report::settled(&self.course, session).await?;

@@ -7,7 +7,7 @@ use clap::Args;
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::session::{Error, Query, Result, Session};
 use lectern_frontend::text;
-use lectern_proto::v1;
+use lectern_proto::v1::{self, EventKind};
 use lectern_tables::sis::{FillOptions, Filled, Note, Score, fill_grades};
 use lectern_tables::spreadsheet::to_csv;
 
@@ -68,6 +68,7 @@ pub struct FillArgs {
 
 impl Query for Fill {
     type Output = Preview<SaveFile>;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let FilledExport { bytes, scores, unacceptable, notes } = self.file(session).await?;

@@ -17,8 +17,8 @@ use lectern_frontend::features::coursework::submission;
 use lectern_frontend::session::args::{AssignmentRef, CourseArg};
 use lectern_frontend::session::{Change, Error, Query, Result, Session};
 use lectern_grading::grade_edit;
-use lectern_proto::v1;
 use lectern_proto::v1::change_grades_request::What;
+use lectern_proto::v1::{self, EventKind};
 use lectern_tui_kit::action::BACK;
 
 use crate::app::distant_keys::CHANGES_IN_GRADEBOOK;
@@ -46,6 +46,7 @@ pub struct GradebookCsv {
 
 impl Query for GradebookCsv {
     type Output = GradeTable;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         records::wait_for_recalculation(&self.course, session).await?;
@@ -64,6 +65,7 @@ pub struct ScoresCsv {
 
 impl Query for ScoresCsv {
     type Output = GradeTable;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let waiting_tests = grades::waiting_tests::read(&self.hw, &[], session).await?;

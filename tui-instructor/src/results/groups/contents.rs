@@ -7,7 +7,7 @@ use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::session::{Change, Query, Result, Session};
 use lectern_frontend::text;
 use lectern_frontend::text::format::percent_number;
-use lectern_proto::v1;
+use lectern_proto::v1::{self, EventKind};
 
 use crate::results::policy::Policy;
 use crate::rule_change::{self, Consent, ConsentArgs, RuleWrite, send_as_is};
@@ -32,6 +32,7 @@ pub struct Contents {
 
 impl Query for LoadContents {
     type Output = Contents;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Contents> {
         let groups = Policy::of(&self.course).run(session).await?.groups;

@@ -20,6 +20,7 @@ use lectern_frontend::files::scratch::Scratch;
 use lectern_frontend::session::args::AssignmentRef;
 use lectern_frontend::session::{Error, Query, Result, Session};
 use lectern_proto::v1;
+use lectern_proto::v1::EventKind;
 use lectern_tui_kit::subject::FailedTest;
 
 use super::TestedFiles;
@@ -87,6 +88,7 @@ impl TracedTest {
 
 impl Query for TracedTest {
     type Output = Traced;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Traced> {
         let TestedFiles { assignment_ref, attempt, folder } = &self.files;

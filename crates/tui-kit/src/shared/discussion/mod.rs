@@ -154,6 +154,7 @@ pub struct Audiences {
 
 impl Query for Audiences {
     type Output = Vec<String>;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output, ClientError> {
         let sections = session.call(v1::ListSectionsRequest { course: self.course.clone() }).await?.sections;
@@ -168,6 +169,7 @@ pub struct MarkSeen(pub v1::MarkReadRequest);
 
 impl Query for MarkSeen {
     type Output = ();
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<(), ClientError> {
         session.call(self.0.clone()).await.map(drop)

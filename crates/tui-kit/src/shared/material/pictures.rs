@@ -6,6 +6,7 @@ use lectern_client::Reason;
 use lectern_frontend::features::courses::material::{Library, Materials};
 use lectern_frontend::session::{Error, Query, Session};
 use lectern_proto::v1;
+use lectern_proto::v1::EventKind;
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
@@ -42,6 +43,7 @@ pub struct PictureRequest {
 
 impl Query for PictureRequest {
     type Output = Picture;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Picture, Error> {
         let Self { course, material, page, framing, loaded } = self.clone();

@@ -7,7 +7,7 @@ use lectern_documents::markdown::{Section, sections};
 use lectern_documents::material_text::Format;
 use lectern_frontend::features::courses::material::{Library, Materials, is_page};
 use lectern_frontend::session::{Error, Query, Result, Session};
-use lectern_proto::v1::{self, MaterialKind};
+use lectern_proto::v1::{self, EventKind, MaterialKind};
 
 use super::examples::Example;
 use super::languages::{LANGUAGES, Language};
@@ -29,6 +29,7 @@ pub(super) struct Plan {
 
 impl Query for Plan {
     type Output = Progress;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Progress> {
         let bank = read_bank(&self.course, session).await?;

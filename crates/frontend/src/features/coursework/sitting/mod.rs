@@ -3,7 +3,7 @@
 pub mod announcements;
 pub mod footer;
 
-use lectern_proto::v1::{self, QuizAttemptState};
+use lectern_proto::v1::{self, EventKind, QuizAttemptState};
 use serde::{Deserialize, Serialize};
 
 use crate::features::coursework::{assignment, offline, timed};
@@ -89,6 +89,7 @@ pub struct SittingStatus(pub AssignmentRef);
 
 impl Query for SittingStatus {
     type Output = Status;
+    const EVENTS: &[EventKind] = &[];
 
     async fn run(&self, session: &Session) -> Result<Self::Output> {
         let name = &self.0;
