@@ -14,7 +14,7 @@ use std::fmt;
 
 use lectern_client::Reason;
 use lectern_frontend::session::{All, Query, Result, Session};
-use lectern_proto::v1;
+use lectern_proto::v1::{self, EventKind};
 pub use local::{Drafts, LOST_REVISION, LocalDraft, contains_text};
 
 use crate::app::model::AssignmentRef;
