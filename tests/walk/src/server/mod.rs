@@ -117,6 +117,11 @@ impl Server {
         self.state().moodle.clone()
     }
 
+    /// Returns the path of the apps' first call, apart from those for the status.
+    pub fn first_call(&self) -> Option<String> {
+        self.state().calls.iter().map(|call| call.path.clone()).find(|path| !path.ends_with("/GetStatus"))
+    }
+
     /// Starts or ends an outage.
     pub fn set_outage(&self, outage: Option<Outage>) {
         self.state().outage = outage;

@@ -65,6 +65,8 @@ impl Server {
         if path == WATCH_PATH {
             self.state().read(&caller, |_| Ok(()))?;
             self.state().watchers.push((caller.token, responses.clone()));
+            let call = LoggedCall { path: path.into(), is_write: false, request: request.into_inner(), refusal: None };
+            self.state().calls.push(call);
             tokio::spawn(self.clone().send_heartbeats(responses));
             return Ok(());
         }

@@ -1,7 +1,8 @@
 use lectern_proto::v1;
-use lectern_walk::class;
+use lectern_student::Student;
+use lectern_walk::{User, class};
 
-use super::{class_file, fill, select, staff};
+use super::{Staff, class_file, fill, select, staff};
 
 #[test]
 fn stated_period_is_previewed_and_audited() {
@@ -72,4 +73,16 @@ fn reopening_a_quiz_with_released_answers_is_warned_of() {
 
     let ines = staff(&server, "ines", "2 home enter");
     ines.assert_shows("This reopens quizzes whose right answers students may have seen: early.");
+}
+
+/// An earlier read would open a subcommand's connection, which breaks when a busy node answers a ping late.
+#[test]
+fn apps_follow_before_they_read() {
+    let servers = [class(), class()];
+    let _bob = User::<Student>::open(&servers[0], "bob");
+    let _ines = Staff::open(&servers[1], "ines");
+
+    for server in servers {
+        assert_eq!(server.first_call().unwrap(), "/lectern.v1.WatchService/Watch");
+    }
 }
