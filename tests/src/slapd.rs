@@ -6,16 +6,12 @@
 use std::fmt::Write as _;
 use std::fs;
 use std::io::Write as _;
-use std::net::TcpStream;
+use std::net::{TcpListener, TcpStream};
 use std::path::Path;
-use std::process::{Command, Stdio};
-use std::time::Duration;
+use std::process::{Child, Command, Stdio};
+use std::time::{Duration, Instant};
 
 use tempfile::TempDir;
-
-use crate::cluster::free_port;
-use crate::program::ChildGuard;
-use crate::wait;
 
 /// Where Debian installs `slapd` and `slapadd`. This directory isn't on every user's PATH.
 const SBIN_DIR: &str = "/usr/sbin";
@@ -38,10 +34,9 @@ const PEOPLE: [(&str, &str, &str, &str); 4] = [
 
 /// An LDAP server that runs until dropped.
 pub struct Slapd {
-    /// Comes first, so that the server is killed before its folder is deleted.
-    process: Option<ChildGuard>,
     folder: TempDir,
     port: u16,
+    process: Option<Child>,
 }
 
 impl Slapd {
@@ -56,24 +51,32 @@ impl Slapd {
         let mut add = add.stdin(Stdio::piped()).spawn().expect("slapd is installed (scripts/test installs it)");
         add.stdin.take().expect("piped").write_all(entries().as_bytes()).expect("slapadd reads");
         assert!(add.wait().expect("slapadd ends").success(), "slapadd failed to load the entries");
-        let mut slapd = Self { folder, port: free_port(), process: None };
+        let listener = TcpListener::bind("127.0.0.1:0").expect("there is a free port");
+        let port = listener.local_addr().expect("it listens").port();
+        drop(listener);
+        let mut slapd = Self { folder, port, process: None };
         slapd.resume();
         slapd
     }
 
     /// Restarts the server on the same port.
     pub fn resume(&mut self) {
-        let mut process = ChildGuard::spawn(tool("slapd", self.folder.path()).args(["-d", "0", "-h", &self.url()]));
-        wait::until("slapd to listen", START_TIMEOUT, || {
-            assert!(process.0.try_wait().expect("the child process can be waited for").is_none(), "slapd ended");
-            TcpStream::connect(("127.0.0.1", self.port)).ok()
-        });
+        let mut process = tool("slapd", self.folder.path());
+        let mut process = process.args(["-d", "0", "-h", &self.url()]).spawn().expect("slapd starts");
+        let started = Instant::now();
+        while TcpStream::connect(("127.0.0.1", self.port)).is_err() {
+            assert!(started.elapsed() < START_TIMEOUT, "timed out waiting for slapd to listen");
+            assert!(process.try_wait().expect("the child process can be waited for").is_none(), "slapd ended");
+            std::thread::sleep(Duration::from_millis(10));
+        }
         self.process = Some(process);
     }
 
     /// Kills the server to simulate a crash.
     pub fn kill(&mut self) {
-        self.process = None;
+        if let Some(mut process) = self.process.take() {
+            process.kill().and_then(|()| process.wait()).expect("the child process can be waited for");
+        }
     }
 
     /// Returns the server's `ldap://` URL.
@@ -89,6 +92,12 @@ impl Slapd {
     /// Returns a user's distinguished name (DN).
     pub fn dn(username: &str) -> String {
         format!("uid={username},ou=people,{BASE}")
+    }
+}
+
+impl Drop for Slapd {
+    fn drop(&mut self) {
+        self.kill();
     }
 }
 
