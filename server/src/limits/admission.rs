@@ -72,7 +72,7 @@ impl Admission {
             Priority::Reload => backlog >= BUSY_BACKLOG,
         };
         if is_overloaded && calls.count_by_priority[priority as usize] >= RESERVED_CALLS {
-            // An autosave that returned before the next one was due would add to the load.
+            // An autosave can stay away for long, because its text is also on the client's disk.
             let retry_after = if priority == Priority::Autosave { MAX_RETRY } else { calls.next_turn(backlog, now) };
             return Err(Shed { retry_after });
         }
